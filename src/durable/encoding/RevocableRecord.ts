@@ -2,12 +2,13 @@
  * Stores the two things that a restart needs from the log of store changes, whose `update` callbacks cannot be stored:
  *
  * - What an undo reads. Its work's changes were taken back, so the store no longer has the id of the booking to cancel.
- * - What a retry of the state goes back to. A failed branch's changes are written with its failure, before anybody knows
- *   whether the whole state will be repeated.
+ * - What a retry goes back to. The changes of failed work are written with its failure, before anybody knows whether
+ *   it will be repeated.
  */
 import { Record } from "effect"
 import { tryOr } from "../../core/base/tryOr.ts"
-import { unset } from "../../core/engine/model/store/KeyLog.ts"
+import { unset } from "../../core/engine/model/store/Change.ts"
+import type { Revocable } from "../../core/engine/model/store/RevocableWrites.ts"
 import type { StoreLog } from "../../core/engine/model/store/StoreLog.ts"
 import type { UndoneChanges } from "../../core/engine/model/store/UndoneChanges.ts"
 import { freezeCopy } from "../../core/graph/frozenValues.ts"
@@ -19,6 +20,15 @@ import type { Codecs } from "./codecs.ts"
 import { isDone } from "./storedBranches.ts"
 
 const entry = runEntries.revocableChanges
+
+/**
+ * One failed item would otherwise make each later write of its batch store a large value a second time. Unless the state
+ * has a retry of its own, that only serves an operator's retry after a restart, so we give up after some writes.
+ */
+const maxSmallLength = 10_000
+const maxLargeValues = 100
+
+type ByKey = ReadonlyMap<string, Revocable>
 
 export type RunToRestore = Pick<LoadedRun, "cells" | "parts" | "visit">
 
@@ -36,7 +46,8 @@ export class RevocableRecord {
   /** The entry as the journal has it. */
   private text: string | null
   /** What `text` was made from. */
-  private source: { readonly undone: UndoneChanges; readonly version: number; readonly kept: Map<string, unknown> }
+  private source: { readonly undone: UndoneChanges; readonly version: number; readonly revocable: ByKey }
+  private largeValues = { seq: -1, counts: new Map<string, number>() }
 
   /** `isUsable` rules out the keys that a migration has converted, because the record has their old values. */
   constructor(log: StoreLog, codecs: Codecs, run: RunToRestore, isUsable: (key: string) => boolean) {
@@ -45,20 +56,25 @@ export class RevocableRecord {
     this.codecs = codecs
     this.text = entries[entry.name] ?? null
     const stored = entry.read(entries)
-    const kept = new Map<string, unknown>()
     if (stored?.seq === visit.seq) {
       const decode = (key: string, text: string | null | undefined) => (isUsable(key) ? this.decode(key, text) : unset)
       for (const [key, { value, works }] of Object.entries(stored.undone))
         log.undone.restore(key, { value: decode(key, value), works: works.map((work) => work || undefined) })
-      for (const [key, value] of Object.entries(Record.map(stored.kept, (text, key) => decode(key, text))))
-        if (value !== unset) kept.set(key, value)
-      if (kept.size > 0)
-        log.restore(
-          kept,
-          parts.filter((part) => part.undo && isDone(part))
-        )
+      const revocable = new Map<string, Revocable>()
+      for (const key of Object.keys({ ...stored.kept, ...stored.shares }).filter(isUsable)) {
+        const shares = stored.shares?.[key] ?? { "": null }
+        const kept = this.decode(key, stored.kept[key])
+        if (kept !== unset || areRows(shares)) revocable.set(key, { kept, shares })
+      }
+      log.restore(revocable, stored.keepsResults ? [] : parts.filter((part) => part.undo && isDone(part)))
     }
-    this.source = { undone: log.undone, version: log.undone.version, kept }
+    this.source = { undone: log.undone, version: log.undone.version, revocable: this.revocable }
+  }
+
+  private get revocable(): ByKey {
+    const byKey = new Map<string, Revocable>()
+    for (const { key, revocable } of this.log.keyLogs) if (revocable !== undefined) byKey.set(key, revocable)
+    return byKey
   }
 
   private decode(key: string, text: string | null | undefined): unknown {
@@ -67,7 +83,7 @@ export class RevocableRecord {
   }
 
   /** Whether the next write has to store what an undo reads. */
-  get isOutdated(): boolean {
+  private get isOutdated(): boolean {
     const { undone } = this.log
     return undone === this.source.undone
       ? undone.version !== this.source.version
@@ -75,23 +91,22 @@ export class RevocableRecord {
   }
 
   /** Returns the entry to write, or `undefined` if the journal has it. */
-  take({ maxLength, mayRepeat, seq }: RecordedStep): Readonly<Record<string, string | null>> | undefined {
-    const { log, source } = this
-    const kept = new Map<string, unknown>()
-    if (mayRepeat) for (const { keptValue, key } of log.keyLogs) if (keptValue !== unset) kept.set(key, keptValue)
-    const isKeptSame =
-      kept.size === source.kept.size && [...kept].every(([key, value]) => source.kept.get(key) === value)
-    if (isKeptSame && !this.isOutdated) return undefined
-    this.source = { undone: log.undone, version: log.undone.version, kept }
-    const record = this.encode(seq, kept, maxLength)
-    const isEmpty = Record.isEmptyReadonlyRecord(record.kept) && Record.isEmptyReadonlyRecord(record.undone)
+  take(step: RecordedStep): Readonly<Record<string, string | null>> | undefined {
+    const { log, revocable, source } = this
+    const isSame =
+      revocable.size === source.revocable.size &&
+      [...revocable].every(([key, now]) => source.revocable.get(key) === now)
+    if (isSame && !this.isOutdated) return undefined
+    this.source = { undone: log.undone, version: log.undone.version, revocable }
+    const record = this.encode(step, revocable)
+    const isEmpty = record.shares === undefined && Record.isEmptyReadonlyRecord(record.undone)
     const text = isEmpty ? null : entry.write(record)[entry.name]!
     if (text === this.text) return undefined
     this.text = text
     return { [entry.name]: text }
   }
 
-  private encode(seq: number, keptValues: ReadonlyMap<string, unknown>, maxLength: number): RevocableChanges {
+  private encode({ maxLength, mayRepeat, seq }: RecordedStep, revocable: ByKey): RevocableChanges {
     const { codecs, log } = this
     let room = maxLength
     const encode = (key: string, value: unknown): string | null | undefined => {
@@ -108,10 +123,25 @@ export class RevocableRecord {
         { works: works.map((work) => String(work ?? "")), ...(text !== undefined && { value: text }) }
       ] as const
     })
-    const kept = [...keptValues].flatMap(([key, value]) => {
-      const text = encode(key, value)
-      return text === undefined ? [] : [[key, text] as const]
+    if (this.largeValues.seq !== seq) this.largeValues = { seq, counts: new Map() }
+    const { counts } = this.largeValues
+    const described = [...revocable].flatMap(([key, { kept, shares }]) => {
+      const largeCount = counts.get(key) ?? 0
+      const text = mayRepeat || largeCount < maxLargeValues ? encode(key, kept) : undefined
+      if (kept !== unset && text !== null && (text?.length ?? Infinity) > maxSmallLength)
+        counts.set(key, largeCount + 1)
+      return text !== undefined || areRows(shares) ? [{ key, shares, text }] : []
     })
-    return { seq, undone: Object.fromEntries(undone), kept: Object.fromEntries(kept) }
+    return {
+      seq,
+      undone: Object.fromEntries(undone),
+      kept: Object.fromEntries(described.flatMap(({ key, text }) => (text === undefined ? [] : [[key, text]]))),
+      ...(described.length > 0 && {
+        shares: Object.fromEntries(described.map(({ key, shares }) => [key, shares])),
+        ...(!mayRepeat && { keepsResults: true })
+      })
+    }
   }
 }
+
+const areRows = (shares: Revocable["shares"]): boolean => Object.values(shares).some(Array.isArray)

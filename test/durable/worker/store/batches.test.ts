@@ -5,6 +5,7 @@ import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import type { BranchContext } from "sluice/types"
 import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { runEntries } from "../../../../src/durable/journal/runEntries.ts"
 import { passing } from "../../../support/processes.ts"
 
 class Import extends Workflow.durable("Import", { timeout: "1 day" })
@@ -61,3 +62,39 @@ it.live("`unlessBlocked` does not read the run again after each stored item", ()
     expect(reads).toBeLessThan(20)
   })
 )
+
+it.live("failed items make the later writes of their batch neither repeat callbacks nor store its list again", () => {
+  class Report extends Workflow.durable("Report", { timeout: "1 day" })
+    .store({ total: Schema.Int, lines: Schema.Array(Schema.String) }, { total: 0, lines: [] })
+    .state("Copy", Schema.Void, ["Done"])
+    .exit("Done")
+    .start("Copy") {}
+  let [calls, maxLength] = [0, 0]
+  const Copy = Report.forEach(
+    "Copy",
+    () => Array.from({ length: 600 }, (_, n) => n),
+    function* ({ item, store }) {
+      yield* store.update("total", (total) => total + Math.sign(++calls))
+      yield* store.append("lines", `${item}`.repeat(100))
+      yield* item < 300 ? Effect.fail("down") : Effect.sleep(1)
+    },
+    { concurrency: 1 }
+  )
+    .journal(Schema.Void)
+    .join(Join.allSettled, ({ to }) => to.Done())
+  const journal = make(new MemoryDatabase())
+  const commit: Durable.Journal["commit"] = (change) => {
+    maxLength = Math.max(maxLength, change.cells?.[runEntries.revocableChanges.name]?.length ?? 0)
+    return journal.commit(change)
+  }
+  const workers = Layer.provide(
+    Durable.layer(Report.implement({ Copy })),
+    Layer.succeed(Durable.Journal, { ...journal, commit })
+  )
+  return Effect.gen(function* () {
+    yield* Durable.wait(Report, yield* Durable.start(Report, undefined))
+    expect(calls).toBeLessThan(2000)
+    expect(maxLength).toBeGreaterThan(0)
+    expect(maxLength).toBeLessThan(5000)
+  }).pipe(Effect.provide(workers), passing)
+})

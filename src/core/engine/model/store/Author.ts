@@ -10,7 +10,8 @@ import { appendRows } from "../../../graph/growingLists.ts"
 import { absent, putValue, type StoreAccess } from "../../../graph/storeValues.ts"
 import type { Named } from "../../names/idempotencyKeys.ts"
 import type { Frame } from "../frame.ts"
-import { addChange, isSet, type KeyLog, KeyUse, type LogHost, makeChange, type Operation, unset } from "./KeyLog.ts"
+import { addChange, isSet, makeChange, type Operation, unset } from "./Change.ts"
+import { type KeyLog, KeyUse, type LogHost } from "./KeyLog.ts"
 
 /** The members of `StoreLog` that an author needs. We cannot import that class, because it imports this file. */
 export interface AuthorHost extends LogHost {
@@ -197,7 +198,20 @@ export class Author implements StoreAccess {
 
   /** Lets the journal's next write include this function's changes. */
   write(): void {
-    if (this.status !== "dropped") for (const { changes, log } of this.uses) if (changes) log.write(changes)
+    if (this.status === "dropped") return
+    for (const use of this.uses) {
+      if (!this.isCompleted) use.work = this.named?.name ?? ""
+      if (use.changes) use.log.write(use.changes)
+    }
+  }
+
+  /** The function's result is being stored, and nothing will repeat it after a restart. */
+  markStored(): void {
+    this.isCompleted = true
+    for (const use of this.uses) {
+      use.isStored = true
+      use.log.stopRevoking(use)
+    }
   }
 
   /** Makes the changes permanent. A draft is merged into the store. */
@@ -253,10 +267,11 @@ export class Author implements StoreAccess {
     return dropped
   }
 
-  /** Stands for the changes that an earlier process has written to a key, which had `keptValue` without them. */
-  restore(key: string, keptValue: unknown): void {
+  /** Returns a use that stands for changes that an earlier process has written. */
+  restoredUse(key: string): KeyUse {
     const use = this.useOf(key)
-    use.log.restore(use, keptValue)
+    use.work = this.named?.name ?? ""
+    return use
   }
 }
 

@@ -11,17 +11,18 @@
 import { concatRows } from "../../../graph/frozenValues.ts"
 import { pushRows, recallValue, rememberValue, unsharedLists } from "../../../graph/growingLists.ts"
 import { absent, getValue, putValue, type Values } from "../../../graph/storeValues.ts"
-
-type Rows = ReadonlyArray<unknown>
-
-/** A `set` is derived if its function had read the key, so that the new value may be based on the old one. */
-export type Operation =
-  | { readonly kind: "set" | "derivedSet"; readonly operand: unknown }
-  | { readonly kind: "update"; readonly operand: (value: unknown) => unknown }
-  | { readonly kind: "append"; readonly operand: Rows }
-
-/** Times are ticks of the log's own clock. `writtenAt` is zero until the journal has the change. */
-export type Change = Operation & { readonly use: KeyUse; at: number; writtenAt: number }
+import {
+  addChange,
+  type Change,
+  isRevocable,
+  isSet,
+  isWritten,
+  makeChange,
+  type Operation,
+  type Use,
+  unset
+} from "./Change.ts"
+import { type Revocable, RevocableWrites } from "./RevocableWrites.ts"
 
 /** What the logs of all keys share. */
 export interface LogHost {
@@ -34,21 +35,17 @@ export interface LogHost {
   onReplayError(error: unknown): void
 }
 
-/** Marks a value of a `KeyUse` that it does not need. */
-export const unset: unique symbol = Symbol("unset")
-
 /** What one call of a function has done with one key. */
-export class KeyUse {
+export class KeyUse implements Use {
   readonly log: KeyLog
   /** When the function last read or replaced the key's value, or else began. */
   seenAt: number
   hasRead = false
   changes: Array<Change> | undefined = undefined
-  /** Whether the changes are in the log, and may still be taken back. */
   isOpen = false
-  /** Whether a restart will not make these changes again, although the journal does not have them yet. */
   isDue = false
-  /** The value before the first change, from which taking back starts. */
+  isStored = false
+  work = ""
   before: unknown = unset
   /** The value that the function sees, if that is not the store's. */
   own: unknown = unset
@@ -63,10 +60,6 @@ export class KeyUse {
 
 /** From this length, we try to merge the changes, so that a function that never ends does not fill the heap. */
 const minLengthToMerge = 1000
-
-export const isSet = ({ kind }: Operation): boolean => kind === "set" || kind === "derivedSet"
-
-const isWritten = ({ writtenAt }: Change): boolean => writtenAt > 0
 
 const isKept = ({ use }: Change): boolean => !use.isOpen
 
@@ -84,12 +77,10 @@ export class KeyLog {
   /** When the latest written `set`, and the latest written change of any kind, were made. */
   private writtenSetAt = 0
   private latestWrittenAt = 0
-  /** How many changes are written, and may still be taken back. */
-  private revocableCount = 0
-  private cachedKeptValue: unknown = unset
-  private onlyUse: KeyUse | undefined = undefined
+  private revocableWrites: RevocableWrites | undefined = undefined
+  private onlyUse: Use | undefined = undefined
   /** The uses that have been taken back, but whose changes `settle` has yet to remove. */
-  private removed: { readonly uses: Set<KeyUse>; changeCount: number } | undefined = undefined
+  private removed: { readonly uses: Set<Use>; changeCount: number } | undefined = undefined
   private lengthToMerge = minLengthToMerge
   private changedAt = 0
   private changedBy: unknown = undefined
@@ -124,12 +115,9 @@ export class KeyLog {
     return this.unwrittenCount > 0
   }
 
-  /** The written value without the changes that may still be taken back, or `unset` if there are none. */
-  get keptValue(): unknown {
-    if (this.revocableCount === 0) return unset
-    if (this.cachedKeptValue === unset)
-      this.cachedKeptValue = this.apply(this.changes.filter(isWritten).filter(isKept), recallValue(this.base))
-    return this.cachedKeptValue
+  /** Describes the written changes that a restart may still have to take back, if there are any. */
+  get revocable(): Revocable | undefined {
+    return this.revocableWrites?.isEmpty === false ? this.revocableWrites.describe() : undefined
   }
 
   markChanged(actor: unknown, at: number): void {
@@ -176,7 +164,7 @@ export class KeyLog {
   }
 
   /** Replaces the log's changes with one that gives the current value. */
-  private summarize(use: KeyUse): void {
+  private summarize(use: Use): void {
     const summary = makeChange(use, { kind: "set", operand: rememberValue(this.current) }, this.changedAt)
     this.onlyUse = undefined
     use.changes = [summary]
@@ -224,12 +212,15 @@ export class KeyLog {
     if (!use.isOpen) return
     use.isOpen = false
     use.before = unset
-    if (this.host.isJournaled) {
-      const writtenCount = use.changes!.filter(isWritten).length
-      this.revocableCount -= writtenCount
-      if (writtenCount > 0) this.cachedKeptValue = unset
-    } else use.changes = undefined
+    if (this.host.isJournaled) this.stopRevoking(use)
+    else use.changes = undefined
     this.release()
+  }
+
+  /** Call this when a restart must no longer take back the written changes of `use`. */
+  stopRevoking(use: KeyUse): void {
+    // The description has positions in the written value, so the two are always written together.
+    if (this.revocableWrites?.onKept(use, this.writtenSetAt)) this.host.unsent!.add(this)
   }
 
   /** Like `keep`, for a poll's call. Its `set` replaces the earlier calls' changes, which would otherwise pile up. */
@@ -289,7 +280,7 @@ export class KeyLog {
   }
 
   /** Finds the first of the `changeCount` changes of `uses`, the value before it, and the later changes of others. */
-  private splitAt(uses: ReadonlySet<KeyUse>, changeCount: number) {
+  private splitAt(uses: ReadonlySet<Use>, changeCount: number) {
     let start = this.changes.length
     for (let left = changeCount; left > 0; ) if (uses.has(this.changes[--start]!.use)) left--
     let { before } = this.changes[start]!.use
@@ -303,14 +294,14 @@ export class KeyLog {
     if (writtenCount === 0) return
     this.settle()
     const written = this.changes.filter(isWritten)
-    this.revocableCount -= writtenCount
+    this.revocableWrites?.onTakenBack(removed)
     this.writtenSetAt = written.findLast(isSet)?.at ?? 0
     if (this.hasUnwritten) this.partlyWritten = this.apply(written, recallValue(this.base))
     this.host.unsent!.add(this)
   }
 
   /** Lets the journal's next write include the changes of the uses that `isDue` selects. */
-  writeWhere(isDue: (use: KeyUse) => boolean): void {
+  writeWhere(isDue: (use: Use) => boolean): void {
     if (!this.hasUnwritten) return
     this.write(this.changes.filter(({ use }) => !this.removed?.uses.has(use) && isDue(use)))
   }
@@ -341,18 +332,22 @@ export class KeyLog {
     for (const change of changes) {
       change.writtenAt = now
       this.latestWrittenAt = Math.max(this.latestWrittenAt, change.at)
-      if (isKept(change)) this.cachedKeptValue = unset
-      else this.revocableCount++
     }
+    if (this.revocableWrites?.isEmpty !== false)
+      this.revocableWrites = changes.some(isRevocable) ? new RevocableWrites(this, this.partlyWritten) : undefined
+    this.revocableWrites?.onWritten(changes, this.writtenSetAt)
     this.unwrittenCount -= changes.length
     this.host.unsent!.add(this)
   }
 
-  /** Continues after a restart with a value that an earlier process has written. Taking `use` back restores `keptValue`. */
-  restore(use: KeyUse, keptValue: unknown): void {
-    this.add(use, { kind: "set", operand: this.current }, this.host.tick(), true)
-    this.base = use.before = keptValue
-    this.write(use.changes!)
+  /** Continues after a restart with a value that an earlier process has written. `operations` lead there from `kept`. */
+  restore(kept: unknown, operations: ReadonlyArray<readonly [KeyUse, Operation]>): void {
+    for (const [use, operation] of operations) {
+      this.add(use, operation, this.host.tick(), true)
+      use.before = unset
+    }
+    this.base = this.partlyWritten = kept
+    this.write(this.changes)
     this.host.unsent!.delete(this)
   }
 
@@ -422,13 +417,18 @@ export class KeyLog {
   }
 
   /** Returns `start` with `changes` applied. If the result is the store's new value, the uses' `before` must follow. */
-  apply(changes: ReadonlyArray<Change>, start: unknown, isCurrent = false): unknown {
+  apply(
+    changes: ReadonlyArray<Change>,
+    start: unknown,
+    isCurrent = false,
+    host: Pick<LogHost, "onReplayError"> = this.host
+  ): unknown {
     let value = start
     let ownList: Array<unknown> | undefined
     for (const change of changes) {
       const { use } = change
       if (isCurrent && use.before !== unset && use.changes![0] === change) use.before = rememberValue(value)
-      if (change.kind === "update") value = this.applyUpdate(change.operand, value)
+      if (change.kind === "update") value = applyUpdate(change.operand, value, host)
       else if (change.kind !== "append") value = recallValue(change.operand)
       // Only a list that this loop has created may grow, because others still need the one that we started from.
       else if (ownList === undefined || value !== ownList || !pushRows(ownList, change.operand)) {
@@ -439,13 +439,15 @@ export class KeyLog {
     return value
   }
 
-  private applyUpdate(update: (value: unknown) => unknown, value: unknown): unknown {
-    try {
-      return value === absent ? absent : update(value)
-    } catch (error) {
-      this.host.onReplayError(error)
-      return value
-    }
+  /** Like `apply`, for a value that the run may never need. So a callback that throws fails nothing, and gives `unset`. */
+  tryApply(changes: ReadonlyArray<Change>, start: unknown): unknown {
+    let hasThrown = false
+    const value = this.apply(changes, start, false, { onReplayError: () => (hasThrown = true) })
+    return hasThrown ? unset : value
+  }
+
+  replayWritten(selects: (change: Change) => boolean): unknown {
+    return this.tryApply(this.changes.filter(isWritten).filter(selects), recallValue(this.base))
   }
 
   private release(): void {
@@ -461,18 +463,22 @@ export class KeyLog {
   clear(): void {
     this.settle()
     if (this.changes.length > 0) this.changes = []
-    this.onlyUse = undefined
-    this.base = this.partlyWritten = this.cachedKeptValue = unset
-    this.holderCount = this.unwrittenCount = this.revocableCount = 0
+    this.onlyUse = this.revocableWrites = undefined
+    this.base = this.partlyWritten = unset
+    this.holderCount = this.unwrittenCount = 0
     this.lengthToMerge = minLengthToMerge
   }
 }
 
-/** The cast is sound because `kind` and `operand` come from the same operation. */
-export const makeChange = (use: KeyUse, { kind, operand }: Operation, at: number): Change =>
-  ({ kind, operand, use, at, writtenAt: 0 }) as Change
-
-export const addChange = (use: KeyUse, change: Change): void => {
-  if (use.changes === undefined) use.changes = [change]
-  else use.changes.push(change)
+const applyUpdate = (
+  update: (value: unknown) => unknown,
+  value: unknown,
+  host: Pick<LogHost, "onReplayError">
+): unknown => {
+  try {
+    return value === absent ? absent : update(value)
+  } catch (error) {
+    host.onReplayError(error)
+    return value
+  }
 }

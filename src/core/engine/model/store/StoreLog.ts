@@ -11,7 +11,9 @@ import { getValue, putValue, type StoreAccess, type Values } from "../../../grap
 import type { Named } from "../../names/idempotencyKeys.ts"
 import { enclosingUnfinishedWork, type Frame, isInsideFrame, restoredFrame } from "../frame.ts"
 import { Author, type AuthorHost, type Role } from "./Author.ts"
-import { KeyLog, type KeyUse, unset } from "./KeyLog.ts"
+import { type Use, unset } from "./Change.ts"
+import { KeyLog, type KeyUse } from "./KeyLog.ts"
+import { type Revocable, toOperations } from "./RevocableWrites.ts"
 import { UndoneChanges, type WorkName } from "./UndoneChanges.ts"
 
 /** The members of `NodeData` that the log needs. We cannot import that type, because its file leads back to this one. */
@@ -29,6 +31,10 @@ const noAuthors: ReadonlyArray<Author> = []
 
 const isWithin = ({ frame }: Author, outer: Frame | undefined, kept?: Frame): boolean =>
   outer === undefined || isInsideFrame(frame, outer, kept)
+
+/** What a branch has done before a restart belongs to the attempt that resumes it. */
+const isPartOf = (author: Author, frame: Frame | undefined): boolean =>
+  isWithin(author, frame) || (author.frame === restoredFrame && author.isBranch)
 
 export class StoreLog implements AuthorHost {
   readonly values: Values
@@ -115,7 +121,7 @@ export class StoreLog implements AuthorHost {
   /** The open functions of a branch, or else of the state itself. */
   authorsOf(branch: Named | undefined, frame?: Frame): ReadonlyArray<Author> {
     const authors = this.open?.get(this.nameOf(branch)) ?? noAuthors
-    return frame === undefined ? authors : authors.filter((author) => isWithin(author, frame))
+    return frame === undefined ? authors : authors.filter((author) => isPartOf(author, frame))
   }
 
   /** The open uses of a key by a guard's other attempts at the same work, or `undefined` if there are none. */
@@ -154,7 +160,7 @@ export class StoreLog implements AuthorHost {
     for (const author of authors)
       for (const use of author.drop()) {
         if (author.hasUndo) this.undone.add(this.nameOf(author.named, author.frame?.call?.name), use)
-        else if (author.frame === restoredFrame)
+        else if (author.frame === restoredFrame && !author.isBranch && this.restoredWorks!.length > 0)
           this.undone.restore(use.log.key, { value: use.log.current, works: this.restoredWorks! })
         if (use.isOpen) (usesByKey.get(use.log) ?? usesByKey.set(use.log, []).get(use.log)!).push(use)
       }
@@ -191,8 +197,8 @@ export class StoreLog implements AuthorHost {
     if (this.undoneIfAny !== undefined) this.forget(this.nameOf(branch))
     const authors = this.authorsOf(branch)
     if (authors.length === 0) return
-    for (const author of authors) if (isWithin(author, frame)) author.isCompleted = true
-    if (isFinal) for (const author of this.take(branch, false, (author) => isWithin(author, frame))) author.keep()
+    for (const author of authors) if (isPartOf(author, frame)) author.isCompleted = true
+    if (isFinal) for (const author of this.take(branch, false, (author) => isPartOf(author, frame))) author.keep()
   }
 
   /** A join has counted a branch, or has gone on without it. */
@@ -235,9 +241,9 @@ export class StoreLog implements AuthorHost {
 
   /** An operator's retry repeats a blocked step, apart from its stored results. */
   onBlocked(): void {
-    // What an earlier process has written can only be taken back as a whole.
-    const isRepeated = ({ frame, isCompleted }: Author) =>
-      frame === restoredFrame ? this.restoredWorks!.length === 0 : !isCompleted
+    // Stored results with an undo cannot be told from the other work that an earlier process has written.
+    const isRepeated = ({ frame, isBranch, isCompleted }: Author) =>
+      frame === restoredFrame && !isBranch ? this.restoredWorks!.length === 0 : !isCompleted
     this.takeBack(this.take(undefined, true, isRepeated))
   }
 
@@ -249,7 +255,7 @@ export class StoreLog implements AuthorHost {
 
   /** Like `writeDue`, for all changes, except those of an undo or of its work that has yet to end. */
   writeAll(): void {
-    const due = new Set<KeyUse>()
+    const due = new Set<Use>()
     for (const authors of this.open?.values() ?? [])
       for (const { hasUndo, isCompleted, uses } of authors)
         if (!hasUndo || isCompleted) for (const use of uses) due.add(use)
@@ -262,14 +268,25 @@ export class StoreLog implements AuthorHost {
   }
 
   /**
-   * Continues with changes that an earlier process has written, and that a repetition of the state must still take back.
-   * `undoable` names the branches that have stored a result with an undo.
+   * Continues with changes that an earlier process has written, and that a repetition must still take back.
+   * `undoable` names the branches whose stored results are among them.
    */
-  restore(keptValues: ReadonlyMap<string, unknown>, undoable: ReadonlyArray<Named>): void {
+  restore(revocable: ReadonlyMap<string, Revocable>, undoable: ReadonlyArray<Named>): void {
     this.restoredWorks = undoable.map((branch) => this.nameOf(branch))
-    const author = new Author(this, { named: undefined, frame: restoredFrame }, "open", false)
-    for (const [key, value] of keptValues) author.restore(key, value)
-    this.onOpen(author)
+    const authors = new Map<string, Author>()
+    const authorOf = (name: string): Author => {
+      const role = { named: name === "" ? undefined : { name }, frame: restoredFrame }
+      return authors.get(name) ?? authors.set(name, new Author(this, role, "open", false)).get(name)!
+    }
+    for (const [key, description] of revocable) {
+      const log = this.keyLog(key)
+      const { kept, operations } = toOperations(description, log.current)
+      log.restore(
+        kept,
+        operations.map(([work, operation]) => [authorOf(work).restoredUse(key), operation])
+      )
+    }
+    for (const author of authors.values()) this.onOpen(author)
   }
 
   onReplayError(error: unknown): void {

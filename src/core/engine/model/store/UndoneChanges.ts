@@ -3,7 +3,8 @@
  * and its undo needs that id to cancel the booking.
  */
 import type { Named } from "../../names/idempotencyKeys.ts"
-import { type Change, type KeyLog, type KeyUse, unset } from "./KeyLog.ts"
+import { type Change, unset } from "./Change.ts"
+import type { KeyLog, KeyUse } from "./KeyLog.ts"
 
 /** Identifies a branch or a handler's call. The state's own work is `undefined`. */
 export type WorkName = Named | string | undefined
