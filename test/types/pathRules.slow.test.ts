@@ -99,6 +99,15 @@ const bruteForce = (shape: Shape, { after, reach, without = [] }: Rule): Readonl
     .map((walk) => `rule broken: '${walk.at(-1)}' can be reached${clauses}: ${walk.join(" → ")}`)
 }
 
+/** A rule whose `without` is part of its `after` forbids nothing. The compiler finds no path, and `.start` rejects it. */
+const unbreakableProblems = ({ after = "", without = [] }: Rule): ReadonlyArray<string> =>
+  without
+    .filter((name) => after.includes(" -> ") && (name === after || after.endsWith(` -> ${name}`)))
+    .map(
+      (name) =>
+        `a rule can never be broken, because every path after '${after}' includes '${name}': remove that from \`without\``
+    )
+
 const json = JSON.stringify
 
 const builderSource = ({ fallback, isRecord, states }: Shape): string => {
@@ -142,7 +151,8 @@ describe.each(seeds)("`.never` rules in random workflows (seed: %i)", (seed) => 
       definition: builderSource(shape) + startSource(shape),
       source: `${builderSource(shape)}.never(${ruleSource(rule)})${startSource(shape)}`,
       rule: ruleSource(rule),
-      accepted: bruteForce(shape, rule)
+      accepted: bruteForce(shape, rule),
+      unbreakable: unbreakableProblems(rule)
     }))
   )
 
@@ -161,7 +171,10 @@ describe.each(seeds)("`.never` rules in random workflows (seed: %i)", (seed) => 
 
   // The error must show a shortest forbidden path.
   it("`.start` throws exactly when the workflow has a forbidden path", () => {
-    expect(disagreements((index) => problemsAtRunTime(cases[index]!.source))).toEqual([])
+    const problems = cases.map(({ source }) => problemsAtRunTime(source))
+    const isUnbreakable = (problem: string) => problem.startsWith("a rule can never be broken")
+    expect(disagreements((index) => problems[index]!.filter((problem) => !isUnbreakable(problem)))).toEqual([])
+    expect(problems.map((list) => list.filter(isUnbreakable))).toEqual(cases.map(({ unbreakable }) => unbreakable))
   })
 
   describe.each(newest)("type checking with TypeScript %s", (compiler) => {

@@ -143,7 +143,7 @@ describe("a guard's attempts do not see each other's changes", () => {
     ["the first attempt of a hedge wins", hedge, [50, 500]],
     ["the second attempt of a hedge wins", hedge, [500, 50]],
     ["a guard repeats a success", <A, E, R>(work: Effect.Effect<A, E, R>) => Effect.andThen(work, work), [20, 20]]
-  ] as const)("%s", (_, guard, durations) => {
+  ] as const)("%s", (_, guard: typeof hedge, durations) => {
     const makePause = () => {
       const left = [...durations]
       return Effect.suspend(() => Effect.sleep(left.shift()!))

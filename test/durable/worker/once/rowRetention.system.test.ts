@@ -4,7 +4,7 @@
  */
 import { PgClient } from "@effect/sql-pg"
 import { assert, describe, it } from "@effect/vitest"
-import { type Duration, Effect, Exit, Fiber, Latch, Layer, Redacted, Schedule, Schema, Scope } from "effect"
+import { type Duration, Effect, Exit, Fiber, Latch, Layer, Option, Redacted, Schedule, Schema, Scope } from "effect"
 import { SqlClient } from "effect/sql"
 import { TestClock } from "effect/testing"
 import { Workflow } from "sluice"
@@ -261,10 +261,13 @@ const payoutWith = (after: Effect.Effect<unknown>) =>
 describe.each([
   ["SQLite", inFile],
   ["PostgreSQL", inServerLive]
-] as const)("retention (database: %s)", (name, database) => {
+] as const)("retention (database: %s)", (_, database) => {
   it.live("the rows of a deleted run are deleted too, and those of another run stay", () =>
     Effect.gen(function* () {
-      const journal = name === "SQLite" ? SqliteJournal.layer({ filename: yield* newFile }) : PostgresJournal.layer()
+      const client = yield* Effect.serviceOption(PgClient.PgClient)
+      const journal = Option.isNone(client)
+        ? SqliteJournal.layer({ filename: yield* newFile })
+        : Layer.provide(PostgresJournal.layer(), Layer.succeed(PgClient.PgClient, client.value))
       const services = yield* Layer.build(journal)
       const serve = <A, E>(
         keep: Duration.Input,

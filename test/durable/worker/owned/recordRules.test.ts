@@ -128,11 +128,11 @@ describe("what is stored", () => {
 
   it.each([
     ["work 0 card", { cause }, {}, false],
-    ["work 0 card", { cause }, { survivesJournal: () => true }, true],
+    ["work 0 card", { cause }, { survivesJournal: (): boolean => true }, true],
     ["work 0 card", { cause }, { hasUndoneWork: true }, true],
     ["work 1 card", { cause, handledAt: 1 }, {}, true],
     ["undo o/0", { cause }, {}, true],
-    ["loser card", { cause: Cause.interrupt() }, { survivesJournal: () => true, restartsOften: true }, false],
+    ["loser card", { cause: Cause.interrupt() }, { survivesJournal: (): boolean => true, restartsOften: true }, false],
     ["loser card", { cause: Cause.interrupt() }, { hasUndoneWork: true }, true]
   ])("the failure %s is stored if repeating its work would be worse (%#)", (name, entry, known, expected) => {
     expect(isStored(name, entry, { ...facts, ...known })).toBe(expected)

@@ -3,6 +3,7 @@ import { describe, expect, it } from "@effect/vitest"
 import { Effect, Schema, Struct } from "effect"
 import { Join, type Workflow } from "sluice"
 import * as Durable from "sluice/durable"
+import type { DurableOptions } from "sluice/types"
 import { abruptly, Bank, Batch, batchAfter, boot, play, type World } from "../../../support/business.ts"
 import { keepUp } from "../../../support/processes.ts"
 
@@ -37,8 +38,9 @@ const formsOf = (bank: Bank, delay: number) => {
   }
 }
 
-type Workers = (options?: Durable.DurableOptions) => ReturnType<typeof workersOf>
-const workersOf = (batch: Workflow.Workflow<typeof Batch, unknown>, options?: Durable.DurableOptions) =>
+type Options = Pick<DurableOptions, "maxRecoveries" | "shutdownTimeout">
+type Workers = (options?: Options) => ReturnType<typeof workersOf>
+const workersOf = (batch: Workflow.Workflow<typeof Batch, unknown, never>, options?: Options) =>
   Durable.layer(batch, options)
 
 const start = Durable.start(Batch, ["a", "b"], { id: "b" })

@@ -15,8 +15,6 @@ class Call extends Workflow.durable("Call", { timeout: "7 days" })
 
 const playCall = playWith(Durable.client(Call))
 const Mailbox = Call.wait("Mailbox", { Answer: ({ to }) => to.Answered() })
-const sendAfter = (seconds: number, signal: "Ring" | "Answer") =>
-  Effect.delay(Durable.signal(Call, "c", { signal }), seconds * 1000)
 
 it.live.each(["downtime", "a slow handler"])("a signal that follows a due timer reaches the next state: %s", (cause) =>
   playCall(function* () {
@@ -29,8 +27,8 @@ it.live.each(["downtime", "a slow handler"])("a signal that follows a due timer 
     const stop = yield* boot(workers)
     yield* Durable.start(Call, undefined, { id: "c" })
     if (cause === "downtime") yield* Effect.delay(stop, "1 second")
-    yield* sendAfter(10, "Ring")
-    yield* sendAfter(10, "Answer")
+    yield* Effect.delay(Durable.signal(Call, "c", { signal: "Ring" }), "10 seconds")
+    yield* Effect.delay(Durable.signal(Call, "c", { signal: "Answer" }), "10 seconds")
     if (cause === "downtime") yield* boot(workers)
     expect((yield* Effect.delay(Durable.get(Call, "c"), "1 minute")).state).toBe("Answered")
   })
@@ -51,9 +49,16 @@ it.live("dates that had passed before a wait began fire in their order", () =>
 )
 
 it("`implement` rejects a `concurrency` that holds back a branch whose signal would be dropped", () => {
-  const [ring, answer] = [Workflow.signal("Ring"), Workflow.signal("Answer")]
-  const first = Call.split("Ringing", { answer, ring }, { concurrency: 1 }).join(Join.all, ({ to }) => to.Mailbox())
-  const second = Call.split("Ringing", { ring, answer }, { concurrency: 1 }).join(Join.all, ({ to }) => to.Mailbox())
+  const first = Call.split(
+    "Ringing",
+    { answer: Workflow.signal("Answer"), ring: Workflow.signal("Ring") },
+    { concurrency: 1 }
+  ).join(Join.all, ({ to }) => to.Mailbox())
+  const second = Call.split(
+    "Ringing",
+    { ring: Workflow.signal("Ring"), answer: Workflow.signal("Answer") },
+    { concurrency: 1 }
+  ).join(Join.all, ({ to }) => to.Mailbox())
   expect(() => Call.implement({ Ringing: first, Mailbox })).not.toThrow()
   expect(() => Call.implement({ Ringing: second, Mailbox })).toThrow(
     "the signal 'Answer' would be dropped while `concurrency` holds back the branch 'answer'"
