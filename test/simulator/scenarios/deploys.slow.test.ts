@@ -15,6 +15,14 @@ itHolds({
       { act: "deploy", change: "rename", of: "S0", step: "S0" }
     ]
   },
+  "a removed state's commit is not undone by the compensation of the loop that replaces it": {
+    steps: [
+      { id: "S1", kind: "once" },
+      { id: "S2", kind: "once", undo: true, back: "S2" }
+    ],
+    events: [{ act: "deploy", change: "remove", of: "S1", hard: true, step: "S1", on: "pay" }],
+    retriesAtEnd: true
+  },
   "a pending request does not keep waking its run after a migration has removed the request's signal": {
     unchecked: true,
     steps: [
