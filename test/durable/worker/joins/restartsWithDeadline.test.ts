@@ -1,9 +1,9 @@
 /** Which branches run again when a join with `within` continues in another process. */
 import { expect, it } from "@effect/vitest"
-import { Effect, Layer, Schema } from "effect"
+import { Effect, Layer, Schema, Stream } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { abruptly, type Bank, boot, play } from "../../../support/business.ts"
+import { abruptly, type Bank, boot, play, playWith } from "../../../support/business.ts"
 
 class Trip extends Workflow.durable("Trip", { timeout: Infinity })
   .failure(Schema.Unknown)
@@ -68,5 +68,32 @@ it.live("a join that has missed its deadline calls no child for the slot that a 
     expect(yield* successesAfterRestart(workers, Effect.sleep("1 minute"))).toBe(1)
     yield* Effect.sleep("1 minute")
     expect(bank.calls.map(({ to }) => to)).toEqual(["first"])
+  })
+)
+
+class Vote extends Workflow.durable("Vote", { timeout: Infinity })
+  .signal("Yes", Schema.String)
+  .state("Ask", Schema.Void, ["Counted"])
+  .exit("Counted", Schema.Array(Schema.String))
+  .start("Ask") {}
+
+it.live("a join whose Stream is still being read counts no signal that came after its `within`", () =>
+  playWith(Durable.client(Vote))(function* () {
+    const voters = Stream.mapEffect(Stream.make("a", "b", "c"), (voter) => Effect.delay(Effect.succeed(voter), 2000))
+    const Ask = Vote.forEach(
+      "Ask",
+      () => voters,
+      Workflow.signal("Yes", ({ item, signal }) => item === signal),
+      { name: ({ item }) => item }
+    ).join(Join.allSettled({ within: "1 minute" }), ({ results, to }) =>
+      to.Counted(results.successes.map(({ value }) => value))
+    )
+    const workers = Durable.layer(Vote.implement({ Ask }), abruptly)
+    const stop = yield* boot(workers)
+    yield* Durable.start(Vote, undefined, { id: "v" })
+    yield* Effect.delay(stop, "3 seconds")
+    yield* Effect.delay(Durable.signal(Vote, "v", { signal: "Yes", payload: "a" }), "100 seconds")
+    yield* boot(workers)
+    expect((yield* Durable.wait(Vote, "v")).payload).toEqual([])
   })
 )
