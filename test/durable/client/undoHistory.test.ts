@@ -216,7 +216,7 @@ describe("the undo of a child", () => {
     bank.losing.add("bob")
     yield* boot(Layer.provide(Durable.layer(Batch.implement({ All: allOrders })), Durable.layer(orderOf(bank))))
     yield* Durable.start(Batch, ["ada", "bob"], { id: "b" })
-    expect(yield* batchUndos).toEqual(["All, ada: in effect", "All, bob: in effect"])
+    expect(yield* batchUndos).toEqual(["All, ada: in effect", "All, bob: may be in effect"])
     return (yield* Durable.history(Batch, "b"))[0]!.inEffect!.map(({ child }) => child!)
   })
 
