@@ -7,7 +7,7 @@
 import { Duration } from "effect"
 import type { Limit } from "../../base/numericValidation.ts"
 import type { StalledDates, StoredTimer } from "../model/waiting.ts"
-import { instantOf, type LimitLocation, throwIfInvalidLimit } from "./time.ts"
+import { instantOf, type LimitLocation, throwIfInvalidLimit } from "../time/time.ts"
 
 const maxStalledDates = 10
 
