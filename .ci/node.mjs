@@ -1,5 +1,5 @@
 /**
- * Makes sure that npm's scripts get a Node that runs TypeScript and has SQLite. If the machine's Node is older than 24,
+ * Makes sure that npm's scripts get the Node that Sluice requires. If the machine's Node is older than 26,
  * this installs a newer one into `node_modules/.bin`, from conda-forge if possible and otherwise from npm. With the
  * argument `fetch`, it only downloads from conda-forge, which works before the npm packages are installed.
  *
@@ -32,13 +32,13 @@ const fetchFromConda = () => {
     CONDA_REGISTER_ENVS: "false",
     MAMBA_REGISTER_ENVS: "false"
   }
-  const args = ["create", "-y", "-q", "-p", prefix, "-c", "conda-forge", "--override-channels", "nodejs=24"]
+  const args = ["create", "-y", "-q", "-p", prefix, "-c", "conda-forge", "--override-channels", "nodejs=26"]
   return spawnSync(conda, args, { env, stdio: "inherit" }).status === 0
 }
 
 // On Windows, only a shell can start npm.
 const installFromNpm = () =>
-  spawnSync("npm install --no-save --no-audit --no-fund --loglevel=error node@24", { shell: true, stdio: "inherit" })
+  spawnSync("npm install --no-save --no-audit --no-fund --loglevel=error node@26", { shell: true, stdio: "inherit" })
     .status === 0
 
 const install = () => {
@@ -48,7 +48,7 @@ const install = () => {
   return true
 }
 
-if (Number.parseInt(process.versions.node, 10) < 24) {
+if (Number.parseInt(process.versions.node, 10) < 26) {
   const hasSucceeded = process.argv[2] === "fetch" ? fetchFromConda() : install()
   if (!hasSucceeded) process.exitCode = 1
 }

@@ -45,7 +45,7 @@ const time = async ({ operations, run }: Subject, repeat: number): Promise<numbe
 /** Runs the code until the JIT compiler has settled. Returns how many repetitions make a round long enough to time. */
 const warmUp = async (subject: Subject): Promise<number> => {
   let repeat = 1
-  for (let rounds = 0; rounds < 5; ) {
+  for (let rounds = 0; rounds < 5;) {
     const nanos = (await time(subject, repeat)) * subject.operations * repeat
     if (nanos < roundNanos / 2) repeat *= 2
     else rounds++

@@ -19,15 +19,7 @@
  * - `durable`: as `versions`, with a migration from the older version, and a Layer over a journal.
  */
 export type Variant =
-  | "plain"
-  | "record"
-  | "rules"
-  | "blocking"
-  | "shared"
-  | "phases"
-  | "effects"
-  | "versions"
-  | "durable"
+  "plain" | "record" | "rules" | "blocking" | "shared" | "phases" | "effects" | "versions" | "durable"
 
 const header = `import { Context, Data, Effect, Schema } from "effect"
 import { Workflow } from "sluice"

@@ -19,10 +19,6 @@ permissions:
 
 jobs:
   test:
-    strategy:
-      fail-fast: false
-      matrix:
-        node: [24, 26]
     runs-on: ubuntu-latest
     # Above the watchdog in .ci/test, so that a hang ends with its message.
     timeout-minutes: 90
@@ -30,7 +26,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
       - run: .ci/run
 
   # What a user needs: setup, the build, the examples and the CLI. `npm test` needs bash.
@@ -40,7 +36,7 @@ jobs:
       matrix:
         os: [windows-latest, macos-latest]
         # With Node 20, setup has to install a newer one.
-        node: [20, 24]
+        node: [20, 26]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     steps:
@@ -54,10 +50,10 @@ jobs:
       - run: npm run docs -- --build-only
       - run: npm run format
       - name: Run the CLI with a relative path
-        if: matrix.node == 24
+        if: matrix.node == 26
         working-directory: docs
         run: node ../dist/operate/cli/main.js check ../examples/starter/order.ts
-      - if: runner.os == 'macOS' && matrix.node == 24
+      - if: runner.os == 'macOS' && matrix.node == 26
         run: npm test
 
   long:
@@ -71,5 +67,5 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       - run: npm run test:long

@@ -10,31 +10,7 @@ import * as Testing from "sluice/testing"
 import { declare } from "../support/bothWays.ts"
 import { passing } from "../support/processes.ts"
 
-/** Stands in for `Temporal.Duration`, which Node 24 lacks: it has getters, writes itself as ISO 8601, and has no `valueOf`. */
-class Span {
-  readonly #minutes: number
-  readonly #months: number
-
-  constructor(minutes: number, months = 0) {
-    this.#minutes = minutes
-    this.#months = months
-  }
-  get years() {
-    return 0
-  }
-  get months() {
-    return this.#months
-  }
-  get minutes() {
-    return this.#minutes
-  }
-  toJSON() {
-    return `PT${this.#minutes}M`
-  }
-  valueOf(): never {
-    throw new TypeError("A duration cannot be compared")
-  }
-}
+const span = (minutes: number, months = 0) => Temporal.Duration.from({ minutes, months })
 
 const declareAsk = (isDurable: boolean) =>
   declare("Ask", isDurable).state("Wait", Schema.Void, ["Late"]).exit("Late").start("Wait")
@@ -43,7 +19,7 @@ type Ask = ReturnType<typeof declareAsk>
 
 const late = ({ to }: Pick<Workflow.Context<Ask, "Wait">, "to">) => to.Late()
 const hanging = (Ask: Ask) => Ask.task("Wait", ({ to }) => Effect.as(Effect.never, to.Late()))
-const five = new Span(5)
+const five = span(5)
 
 const handlersOf = (Ask: Ask) =>
   [
@@ -70,7 +46,7 @@ const handlersOf = (Ask: Ask) =>
   ] as const
 
 const [InMemory, InJournal] = [declareAsk(false), declareAsk(true)]
-const options = { timeout: new Span(60), compensationTimeout: five }
+const options = { timeout: span(60), compensationTimeout: five }
 
 it.effect.each(handlersOf(InMemory))("%s lasts as long as the duration in memory", ([, Wait]) =>
   Effect.map(Testing.run(InMemory.implement({ Wait }), undefined, options), ({ duration }) =>
@@ -81,7 +57,7 @@ it.effect.each(handlersOf(InMemory))("%s lasts as long as the duration in memory
 it.effect.each(handlersOf(InJournal))("%s lasts as long as the duration in a durable run", ([, Wait]) =>
   Effect.gen(function* () {
     const ask = InJournal.implement({ Wait })
-    const live = Durable.layer(ask, { keep: { done: new Span(60) }, shutdownTimeout: new Span(0) })
+    const live = Durable.layer(ask, { keep: { done: span(60) }, shutdownTimeout: span(0) })
     yield* Effect.gen(function* () {
       const id = yield* Durable.start(InJournal, undefined, options)
       yield* Effect.sleep("4 minutes")
@@ -93,9 +69,9 @@ it.effect.each(handlersOf(InJournal))("%s lasts as long as the duration in a dur
 )
 
 it("months and negative durations are rejected, because Effect would read months as zero", () => {
-  expect(() => InMemory.implement({ Wait: hanging(InMemory).timeout(new Span(5, 1)) })).toThrow(/is not a duration/)
-  expect(() => InMemory.implement({ Wait: hanging(InMemory).timeout(new Span(-5)) })).toThrow(/less than zero/)
-  expect(() => Guard.layer({ openDuration: new Span(5, 1) })).toThrow(/must be a finite duration/)
+  expect(() => InMemory.implement({ Wait: hanging(InMemory).timeout(span(5, 1)) })).toThrow(/is not a duration/)
+  expect(() => InMemory.implement({ Wait: hanging(InMemory).timeout(span(-5)) })).toThrow(/less than zero/)
+  expect(() => Guard.layer({ openDuration: span(5, 1) })).toThrow(/must be a finite duration/)
 })
 
 it.effect("a durable job's stored interval still yields its missed ticks after the interval changes", () => {

@@ -28,13 +28,9 @@ const shop = (runtime: string, role: "hang" | "finish", journal: string) => {
   return [program, args, { cwd: folder, env }] as const
 }
 
-it.each([
-  ...["node@22.22", "bun@1.5", "deno@2.9"].flatMap((runtime) => [
-    [runtime, "a file"] as const,
-    [runtime, "PostgreSQL"] as const
-  ]),
-  ["node@20", "PostgreSQL"] as const
-])(
+it.each(
+  ["bun@1.5", "deno@2.9"].flatMap((runtime) => ["a file", "PostgreSQL"].map((journal) => [runtime, journal] as const))
+)(
   "a run resumes with the same idempotency key after its process is killed (runtime and journal: %s, %s)",
   async (runtime, journal) => {
     const [program, args, options] = shop(runtime, "hang", journal)
@@ -48,6 +44,6 @@ it.each([
 
 it("on Node 20, opening a SQLite journal fails with a message that lists the supported runtimes", async () => {
   expect(await execute(...shop("node@20", "finish", "a file"))).toContain(
-    "SQLite needs Node 22.22, Bun 1.5, Deno 2.9 or a later one, and this is Node 20."
+    "SQLite needs Node 26, Bun 1.5, Deno 2.9 or a later one, and this is Node 20."
   )
 })

@@ -634,9 +634,9 @@ describe("properties of randomly generated auctions", () => {
   const check = (property: (request: BidRequest, offers: ReadonlyArray<ScoredBid>) => void) =>
     fc.assert(fc.property(anyRequest, anyOffers, property), { numRuns: 500 })
 
-  it("a winner pays at least the floor price and at most its own bid", () => {
+  it("a winner pays at least the floor price and at most its own bid", async () => {
     let sold = 0
-    check((request, offers) => {
+    await check((request, offers) => {
       for (const { bid, cur, price, usd } of runAuction(request, offers).sales) {
         sold += 1
         const imp = request.imp.find(({ id }) => id === bid.impid)!
@@ -651,8 +651,8 @@ describe("properties of randomly generated auctions", () => {
     expect(sold).toBeGreaterThan(50)
   })
 
-  it("every bid either wins or loses, and each impression is sold at most once, to the best eligible bid", () => {
-    check((request, offers) => {
+  it("every bid either wins or loses, and each impression is sold at most once, to the best eligible bid", async () => {
+    await check((request, offers) => {
       const { losers, sales } = runAuction(request, offers)
       expect([...sales, ...losers].map(({ bid }) => bid.id).toSorted()).toEqual(
         offers.map(({ bid }) => bid.id).toSorted()
@@ -671,8 +671,8 @@ describe("properties of randomly generated auctions", () => {
     })
   })
 
-  it("the reported `minToWin` price is never higher than the winning bid", () => {
-    check((request, offers) => {
+  it("the reported `minToWin` price is never higher than the winning bid", async () => {
+    await check((request, offers) => {
       for (const { bid, minToWin, price } of runAuction(request, offers).sales) {
         expect(minToWin).toBeLessThanOrEqual(bid.price)
         if (request.at === 2 && bid.dealid === undefined)

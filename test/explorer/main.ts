@@ -17,7 +17,7 @@ const { minutes, processes, seed, surprises } = parseArgs({
 const end = Date.now() + Number(minutes) * 60_000
 let count = 0
 for (let n = Number(seed); Date.now() < end; n++) {
-  for (const fault of search(n, { shapes: 1, processes: Number(processes), surprises: Number(surprises) })) {
+  for await (const fault of search(n, { shapes: 1, processes: Number(processes), surprises: Number(surprises) })) {
     console.error(fault)
     process.exitCode = 1
   }

@@ -11,8 +11,8 @@ export interface Options extends Bounds {
 /**
  * Yields a report for each workflow that violates an invariant, with the sequence of events that led to the violation.
  */
-export const search = function* (seed: number, { shapes: count, ...bounds }: Options): Generator<string> {
-  for (const shape of fc.sample(shapes, { seed, numRuns: count })) {
+export const search = async function* (seed: number, { shapes: count, ...bounds }: Options): AsyncGenerator<string> {
+  for (const shape of await fc.sample(shapes, { seed, numRuns: count })) {
     const { found } = searchSync(systemUnderTest(shape, 1), bounds)
     if (found !== undefined) yield [found.problem, describe(shape), ...found.story, `seed ${seed}`].join("\n  ")
   }

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "@effect/vitest"
 import { Array, Clock, DateTime, Duration, Effect, Exit, Layer, Logger, Schedule, Schema, Scope } from "effect"
 import { TestClock } from "effect/testing"
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Scheduler from "sluice/scheduler"
@@ -121,7 +121,7 @@ describe('catching up with `missed: "all"`', () => {
       const { work } = deploy({ missed: "all", overlap })
       yield* work
       const calls: Array<number> = []
-      for (let at = 205 * minute; at < 235 * minute && calls.length < 50; ) {
+      for (let at = 205 * minute; at < 235 * minute && calls.length < 50;) {
         calls.push(at / minute)
         yield* TestClock.setTime(at)
         at = DateTime.toEpochMillis((yield* work)!)
@@ -376,7 +376,7 @@ it("a job accounts for every scheduled run across random restarts and crashes", 
       seen.missed += status.missed
     }).pipe(Effect.provide([patientClock, Logger.layer([])]))
   await fc.assert(
-    fc.asyncProperty(life, (life) => Effect.runPromise(checkTicks(life))),
+    fc.property(life, (life) => Effect.runPromise(checkTicks(life))),
     { numRuns: 40 }
   )
   expect(Math.min(seen.billed, seen.missed)).toBeGreaterThan(20)

@@ -5,7 +5,7 @@
 import { expect, it } from "@effect/vitest"
 import { type Context, Effect, Exit, Layer, Logger, Option, Schedule, Schema, Scope } from "effect"
 import { TestClock } from "effect/testing"
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Scheduler from "sluice/scheduler"
@@ -108,7 +108,7 @@ const check = ({ overlap, runs, steps }: Scenario) =>
 it("a job's runs never overlap while several processes randomly trigger, cancel, pause and resume the job", async () => {
   let begun = 0
   await fc.assert(
-    fc.asyncProperty(scenario, async (scenario) => {
+    fc.property(scenario, async (scenario) => {
       begun += await Effect.runPromise(Effect.scoped(check(scenario)))
     }),
     { numRuns: 60 }

@@ -2,7 +2,7 @@
 import { expect, it } from "@effect/vitest"
 import { DateTime, Effect, Exit, Layer, Logger, Schedule, Scope } from "effect"
 import { TestClock } from "effect/testing"
-import fc from "fast-check"
+import * as fc from "fast-check"
 import * as Scheduler from "sluice/scheduler"
 import { patientClock } from "../support/processes.ts"
 import { ended } from "../support/runs.ts"
@@ -93,7 +93,7 @@ const check = (scenario: Scenario) =>
 
 it("a job's runs never overlap, and every `trigger` call returns or fails, in random sequences of operations", async () => {
   await fc.assert(
-    fc.asyncProperty(scenario, (scenario) => Effect.runPromise(check(scenario))),
+    fc.property(scenario, (scenario) => Effect.runPromise(check(scenario))),
     { numRuns: hasSystem ? 250 : 50 }
   )
   expect(checked.runs).toBeGreaterThan(20)

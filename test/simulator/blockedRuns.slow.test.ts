@@ -1,9 +1,9 @@
 /** Runs fixed scenarios in which failures block a run, and checks that the simulator detects deliberately planted bugs. */
 import { describe, expect, it } from "vitest"
-import { OtherBuild } from "./planted/OtherBuild.ts"
-import { replacing } from "./planted/replacing.ts"
 import { generate } from "./life/generate.ts"
 import type { HandlerChange, Life } from "./life/Life.ts"
+import { OtherBuild } from "./planted/OtherBuild.ts"
+import { replacing } from "./planted/replacing.ts"
 import { simulate } from "./play.ts"
 import { withStorages } from "./world/storages.ts"
 

@@ -1,8 +1,8 @@
 /** The simulator accepts delays that the manual describes, but still detects planted bugs in the same scenarios. */
 import { expect, it } from "vitest"
+import type { Life } from "./life/Life.ts"
 import { OtherBuild } from "./planted/OtherBuild.ts"
 import { replacing } from "./planted/replacing.ts"
-import type { Life } from "./life/Life.ts"
 import { simulate } from "./play.ts"
 import { withStorages } from "./world/storages.ts"
 

@@ -4,11 +4,11 @@
  */
 import { Array } from "effect"
 import { expect, it } from "vitest"
-import { OtherBuild } from "./planted/OtherBuild.ts"
-import { replacing } from "./planted/replacing.ts"
 import { generate } from "./life/generate.ts"
 import type { Life } from "./life/Life.ts"
 import { featuresOf } from "./life/shrink.ts"
+import { OtherBuild } from "./planted/OtherBuild.ts"
+import { replacing } from "./planted/replacing.ts"
 import { simulate } from "./play.ts"
 import { withStorages } from "./world/storages.ts"
 

@@ -11,8 +11,7 @@ import type { RunEvent } from "sluice/types"
 type Tagged<Tag extends RunEvent["_tag"]> = Extract<RunEvent, { readonly _tag: Tag }>
 type Compensation = Tagged<"Compensating" | "Compensated" | "CompensationFailed">
 type OfRun =
-  | Tagged<"RunStarted" | "RunResumed" | "RunParked" | "RunStalled" | "StateEntered" | "RunFinished">
-  | Compensation
+  Tagged<"RunStarted" | "RunResumed" | "RunParked" | "RunStalled" | "StateEntered" | "RunFinished"> | Compensation
 type OfAttempt = Tagged<
   | "AttemptFailed"
   | "AttemptInterrupted"

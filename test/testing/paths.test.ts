@@ -80,8 +80,8 @@ describe("`Testing.paths`", () => {
     expect(others).toEqual([])
   })
 
-  it("for random graphs, the paths match those of a brute-force search, without duplicates", () => {
-    fc.assert(
+  it("for random graphs, the paths match those of a brute-force search, without duplicates", async () => {
+    await fc.assert(
       fc.property(graphs, fc.integer({ min: 1, max: 2 }), fc.boolean(), (graph, visits, fallback) => {
         const all = written(Testing.paths(graph, { entries: graph.graph.entries as never, visits, fallback }))
         expect(all).toEqual(bruteForce(graph.graph, visits, fallback))

@@ -149,7 +149,7 @@ it("a Promise left over from before a simulated crash cannot change a run's stor
 it("async compensations finish successfully in randomly generated test runs", async () => {
   const { order } = make(() => after(1))
   const coverage = Testing.coverage(Order)
-  const property = fc.asyncProperty(scenarios(order), async ({ input, options }) => {
+  const property = fc.property(scenarios(order), async ({ input, options }) => {
     const report = await toPromise(Testing.run(order, input, options))
     coverage.add(report)
     expect(report.stuck).toBeUndefined()

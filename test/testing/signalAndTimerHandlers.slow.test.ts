@@ -241,7 +241,7 @@ describe("`Testing.crashes` with signals during a step", () => {
 
 it("`scenarios` generates cases in which signals and timers fire during a step", async () => {
   const seen = new Set<string>()
-  const property = fc.asyncProperty(scenarios(order), async ({ input, options }) => {
+  const property = fc.property(scenarios(order), async ({ input, options }) => {
     const report = await Effect.runPromise(Testing.run(order, input, options))
     for (const { after, signal, state, stays } of report.heard) seen.add(`${state} ${signal ?? after} ${stays}`)
     return report.stuck === undefined || report.stuck.reason !== "loops"

@@ -142,11 +142,13 @@ const problemsAtRunTime = (source: string): ReadonlyArray<string> => {
 }
 
 // A `.never` rule forbids certain paths through a workflow's states.
-describe.each(seeds)("`.never` rules in random workflows (seed: %i)", (seed) => {
+describe.each(seeds)("`.never` rules in random workflows (seed: %i)", async (seed) => {
   const withRules = shapes.chain((shape) =>
     fc.tuple(fc.constant(shape), fc.array(rulesFor(shape), { minLength: 5, maxLength: 5 }))
   )
-  const cases = fc.sample(withRules, { seed, numRuns: 200, unbiased: true }).flatMap(([shape, rules]) =>
+  const cases = (
+    await fc.sample<[Shape, Array<Rule>]>(withRules, { seed, numRuns: 200, plugins: [fc.unbiased()] })
+  ).flatMap(([shape, rules]) =>
     rules.map((rule) => ({
       definition: builderSource(shape) + startSource(shape),
       source: `${builderSource(shape)}.never(${ruleSource(rule)})${startSource(shape)}`,

@@ -16,8 +16,7 @@ import type {
 
 /** The states and exits that a scenario needs payloads for: the start state, and every target. */
 export type ReachedName<D extends AnyDefinition> =
-  | D[typeof DefinitionTypes]["start"]
-  | Extract<DeclaredTarget<D, StateName<D>>, string>
+  D[typeof DefinitionTypes]["start"] | Extract<DeclaredTarget<D, StateName<D>>, string>
 
 /**
  * Reports the payloads for which no test data can be generated, because the user gave neither a schema nor a fast-check

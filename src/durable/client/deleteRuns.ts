@@ -13,9 +13,9 @@ import { readLimits } from "../journal/tagLimits.ts"
 import type { JournalEffect } from "../records/declareRecord.ts"
 import { forgetFormResults } from "../records/formReceipts.ts"
 import { relativesNote } from "../records/journalNotes.ts"
+import { findLeftWork } from "../worker/maintenance/leftWork.ts"
 import { batchSize, type SkippedRun } from "./bulkOperations.ts"
 import { descendsFromAny, findAllDescendants, type RunHeader } from "./descendants.ts"
-import { findLeftWork } from "../worker/maintenance/leftWork.ts"
 
 interface DeletionOptions {
   /** Only predicts the result. */

@@ -20,7 +20,7 @@ export const findPreviousRuns = Effect.fnUntraced(function* (
   end: number
 ): Effect.fn.Return<ReadonlyArray<LoadedRun>, JournalUnavailable> {
   const previousRuns: Array<LoadedRun> = []
-  for (let begin = end; begin > first; ) {
+  for (let begin = end; begin > first;) {
     const previous = yield* findPreviousRun(journal, run, (previousRuns.at(-1) ?? run).key)
     // A gap in the entry numbers means that runs were deleted. A deletion can restart the numbering, so stop before any
     // older run.
@@ -38,7 +38,7 @@ export const findRequestInPreviousRuns = Effect.fnUntraced(function* (
   signal: string,
   id: string
 ): Effect.fn.Return<Asked | undefined, JournalUnavailable> {
-  for (let { key } = run; ; ) {
+  for (let { key } = run; ;) {
     const previous: LoadedRun | undefined = yield* findPreviousRun(journal, run, key)
     if (previous === undefined) return undefined
     key = previous.key

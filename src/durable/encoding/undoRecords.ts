@@ -11,14 +11,14 @@ import { DateTime, Effect } from "effect"
 import { type CompletedStep, calledRunOf } from "../../core/engine/model/work.ts"
 import { parseCallingGeneration } from "../../core/engine/names/idempotencyKeys.ts"
 import type { StepWork, UndoRecord } from "../../core/types/UndoRecord.ts"
-import { durableChildCallOf, isDurableChildCall } from "./childSteps.ts"
-import { redactedPlaceholder } from "./redaction.ts"
-import { hasItem, readItem } from "./storedBranches.ts"
 import { encodedPrefix, isEncoded } from "../journal/encodedText.ts"
 import type { Journal, Part, PartKey, Step } from "../journal/Journal.ts"
 import { undoKeyOf, undoKeyRange, undoneStepKeyOf } from "../journal/undoKeys.ts"
 import type { JournalEffect } from "../records/declareRecord.ts"
 import { workflowOf } from "../records/parts.ts"
+import { durableChildCallOf, isDurableChildCall } from "./childSteps.ts"
+import { redactedPlaceholder } from "./redaction.ts"
+import { hasItem, readItem } from "./storedBranches.ts"
 
 /** Work that can be undone, with the key and the state of the row that says so. */
 export interface UndoableWork extends PartKey {

@@ -30,7 +30,7 @@ export const loadInPages = <E>(
   Effect.gen(function* () {
     const { isDone, withData = true } = options
     if (withData === true) return yield* loadWithData(shortcuts, keys, use, options)
-    for (let remaining = keys; remaining.length > 0; ) {
+    for (let remaining = keys; remaining.length > 0;) {
       if (isDone?.()) return true
       const page = yield* shortcuts.loadWithoutData(remaining)
       remaining = page.remaining
@@ -55,7 +55,7 @@ const loadWithData = <E>(
 ): Effect.Effect<boolean, E | JournalUnavailable> =>
   Effect.gen(function* () {
     const runsPerRead = yield* chooseRunsPerRead(shortcuts, keys, withLists)
-    for (let next = 0; next < keys.length; ) {
+    for (let next = 0; next < keys.length;) {
       if (isDone?.()) return true
       const page: Array<LoadedRun> = []
       for (

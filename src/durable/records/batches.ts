@@ -11,8 +11,7 @@ import type { Batch, StreamEnd } from "../journal/Journal.ts"
  * discarded but a `retry` can still reuse its result, `part` is the number of the row that stores the result.
  */
 export type StoredEntry =
-  | readonly [group: number, event: string, payload: unknown]
-  | readonly [group: number, keeps: boolean, part?: number]
+  readonly [group: number, event: string, payload: unknown] | readonly [group: number, keeps: boolean, part?: number]
 
 /** Links the group of events that a branch emitted to the number of the row that stores the branch's result. */
 export type GroupLink = readonly [group: number, part: number]

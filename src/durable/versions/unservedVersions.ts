@@ -74,7 +74,7 @@ export const countByVersion = (
   Effect.gen(function* () {
     const counts = new Map<number, number>()
     for (const status of statuses)
-      for (let last = 0, hasMore = true; hasMore; ) {
+      for (let last = 0, hasMore = true; hasMore;) {
         const found: ReadonlyArray<VersionCount> = yield* journal.versions(workflow, status, last, pageSize)
         for (const { count, version } of found) counts.set(version, (counts.get(version) ?? 0) + count)
         last = Math.max(...found.map(({ last }) => last))

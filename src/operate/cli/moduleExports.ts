@@ -37,7 +37,7 @@ export interface ModuleExports {
 export const loadExports = Effect.fnUntraced(function* (source: ModuleSource) {
   const { file } = source
   const module = yield* loadModule(source)
-  // Node 24 exposes a CommonJS module's default export a second time, under the name `module.exports`.
+  // Node exposes a CommonJS module's default export a second time, under the name `module.exports`.
   const names = Object.keys(module).filter((name) => name !== "module.exports")
   const exported = names.map((name) => ({ name, value: module[name] }))
   const values = [...exported, ...exported.flatMap(contentsOfGroup)]

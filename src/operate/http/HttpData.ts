@@ -75,8 +75,7 @@ export interface HistoryQuery {
 
 /** A step in a run's history. Payloads over 2 kB are omitted, and can be fetched from the `visit` endpoint. */
 export type ListedVisit<D extends AnyDefinition> =
-  | { readonly [N in PlaceName<D>]: ListedVisitIn<D, N> }[PlaceName<D>]
-  | VisitUnread
+  { readonly [N in PlaceName<D>]: ListedVisitIn<D, N> }[PlaceName<D>] | VisitUnread
 
 /** A step in a run's history, narrowed to the state or exit `N`. */
 export interface ListedVisitIn<D extends AnyDefinition, N extends PlaceName<D>> extends AnyVisit {

@@ -16,10 +16,10 @@ import { type RunHeader, toHeader } from "../../durable/client/descendants.ts"
 import { hasEndableDelay, statusesWithDelays } from "../../durable/client/endableDelays.ts"
 import * as operations from "../../durable/client/operations.ts"
 import { retryNow } from "../../durable/client/retryNow.ts"
-import { findRunsWithSteps } from "../../durable/worker/maintenance/runsWithSteps.ts"
 import type { RunNotReady } from "../../durable/journal/durableErrors.ts"
 import type { Journal, LoadedRun } from "../../durable/journal/Journal.ts"
 import type { JournalEffect } from "../../durable/records/declareRecord.ts"
+import { findRunsWithSteps } from "../../durable/worker/maintenance/runsWithSteps.ts"
 import { html } from "./html.ts"
 
 /** One journal, and the client of each workflow that the dashboard has in it. */

@@ -46,7 +46,7 @@ const readGroups = (workflow: DashboardWorkflow, run: LoadedRun): JournalEffect<
     Effect.gen(function* () {
       const end = run.stream?.next ?? 0
       const groups = new Map<number, ShownGroup>()
-      for (let first = Math.max(0, end - maxShownEntries); first < end; ) {
+      for (let first = Math.max(0, end - maxShownEntries); first < end;) {
         const { entries } = yield* readPage(client, run, { first, from: 0 })
         for (const entry of entries) {
           const { group: id, n } = entry

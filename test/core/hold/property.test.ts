@@ -186,10 +186,10 @@ const check = ({ calls, exit, isForked, moment, plans, route }: Scenario): numbe
 
 it.each(seeds)(
   "every resource is released exactly once, and never while a state that holds it is working (seed: %i)",
-  (seed) => {
+  async (seed) => {
     const numRuns = numberOf("SLUICE_CASES") ?? 400
     let heldCount = 0
-    fc.assert(
+    await fc.assert(
       fc.property(scenarios, (scenario) => {
         heldCount += check(scenario)
       }),

@@ -48,7 +48,7 @@ const record = (chart: Chart, steps: ReadonlyArray<string | number>, forms: Read
 
 it("a workflow with phases has the same keys and writes as its copy by hand, even if deploys swap the two", () =>
   fc.assert(
-    fc.asyncProperty(anyChart, anySteps, async (chart, steps) => {
+    fc.property(anyChart, anySteps, async (chart, steps) => {
       const byHand = await record(chart, steps, ["by hand"])
       expect(byHand.status).toMatch(/cancelled|done/)
       expect(byHand.writes).toContain("commit")

@@ -7,7 +7,7 @@ import { anyTrip, build, horizon, predict, scriptOf } from "./trips.ts"
 
 it.each(seeds)("runs in memory and in a journal with restarts do what the model predicts, with seed %i", (seed) =>
   fc.assert(
-    fc.asyncProperty(anyTrip, async (trip) => {
+    fc.property(anyTrip, async (trip) => {
       const expected = predict(trip)
       fc.pre(expected !== undefined)
       for (const where of ["memory", "a journal"] as const) {

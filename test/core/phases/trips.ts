@@ -162,7 +162,7 @@ class Model {
       ...dates,
       ...(step.isWait && step.hasReminder ? [{ name: "remind", at: endsAt + reminderDelay }] : [])
     ]
-    for (let hasBegun = false; ; ) {
+    for (let hasBegun = false; ;) {
       const events = [...timers.filter((timer) => hasBegun || !isOwn(timer)), oldest([...listened, ...awaited]) ?? []]
       const [next] = events.flat().sort((a, b) => a.at - b.at)
       if (!hasBegun && (next === undefined || next.at > this.now || next.name === "Next")) {

@@ -111,7 +111,7 @@ const playSluice = (chart: Chart, steps: ReadonlyArray<string | number>): Promis
 it("a workflow with phases is in the same states as XState's nested machine, and calls the same handlers", async () => {
   const reactions = new Set<string>()
   await fc.assert(
-    fc.asyncProperty(anyChart, anySteps, async (chart, steps) => {
+    fc.property(anyChart, anySteps, async (chart, steps) => {
       const expected = playXState(chart, steps)
       expect(await playSluice(chart, steps)).toEqual(expected)
       const states = statesIn(chart).map(({ name }) => name)

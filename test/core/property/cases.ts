@@ -4,6 +4,7 @@
  */
 import * as fc from "fast-check"
 import { expect } from "vitest"
+import { checkProperty } from "../../support/checkProperty.ts"
 import { numberOf } from "../../support/seeds.ts"
 
 interface Property<A> {
@@ -21,8 +22,8 @@ interface Property<A> {
 export const check = async <A>({ cases, compare, describe, seed, share = 1, usual }: Property<A>): Promise<void> => {
   const requested = numberOf("SLUICE_CASES") ?? usual
   const count = Math.ceil(requested * share)
-  const property = fc.asyncProperty(cases, async (given) => (await compare(given)).length === 0)
-  const { counterexample, failed, numRuns, numSkips } = await fc.check(property, { numRuns: count, seed })
+  const property = fc.property(cases, async (given) => (await compare(given)).length === 0)
+  const { counterexample, failed, numRuns, numSkips } = await checkProperty(property, { numRuns: count, seed })
   const repeating = `SLUICE_SEED=${seed} SLUICE_CASES=${requested} npx vitest run test/core/property`
   console.log(`${numRuns} random workflows, ${numSkips} ambiguous ones left out; to repeat them: ${repeating}`)
   if (counterexample !== null) {

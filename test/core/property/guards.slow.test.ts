@@ -123,7 +123,7 @@ const ledgerOf = async (form: "task" | "activity", { answers, isClosed, links, r
 
 it.each(seeds)("a task and an activity release exactly the holds that their guards admitted (seed: %d)", (seed) =>
   fc.assert(
-    fc.asyncProperty(scenarios, async (scenario) => {
+    fc.property(scenarios, async (scenario) => {
       const ledger = await ledgerOf("task", scenario)
       const keysOf = (kind: string) => ledger.filter(({ request }) => request === kind).map(({ key }) => key)
       expect(keysOf("release")).toEqual([...new Set(keysOf("hold"))])

@@ -15,8 +15,7 @@ export class Sale extends Workflow.durable("Sale", { timeout: Infinity })
 
 /** A message to the parent process. The parent confirms a charge by sending its key back. */
 export type ChildMessage =
-  | { readonly _tag: "Charge"; readonly run: string; readonly key: string }
-  | { readonly _tag: "Answer" }
+  { readonly _tag: "Charge"; readonly run: string; readonly key: string } | { readonly _tag: "Answer" }
 
 if (process.argv[1] === import.meta.filename) {
   const [url, schema] = process.argv.slice(2)

@@ -4,7 +4,7 @@
  */
 import { expect, it } from "@effect/vitest"
 import { Effect } from "effect"
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { findKeys, type IndexRange, planSearches, type Tables } from "../../../src/durable/backends/list.ts"
 import type { RunFilter } from "../../../src/durable/journal/Journal.ts"
 
@@ -18,8 +18,8 @@ const runs = fc
   .map((rows) => rows.flatMap(({ times, ...run }) => Array.from({ length: times }, () => run)))
 
 // There is one index for tags and one for statuses. A search may read about four times as many rows as the better one.
-it("listing runs by both tag and status reads a limited number of rows", () => {
-  fc.assert(
+it("listing runs by both tag and status reads a limited number of rows", async () => {
+  await fc.assert(
     fc.property(runs, fc.integer({ min: 1, max: 10 }), (runs, limit) => {
       const keys = Array.from(runs, (_, key) => key).reverse()
       const isWanted = (key: number) => runs[key]!.isAdas && runs[key]!.hasFailed

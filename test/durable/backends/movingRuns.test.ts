@@ -1,7 +1,7 @@
 /** Runs keep moving while a list is read. It must have each run that matched throughout, and none that fails the filter. */
 import { expect, it } from "@effect/vitest"
 import { Effect } from "effect"
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { findKeys, type IndexRange, planSearches, type Tables } from "../../../src/durable/backends/list.ts"
 import { forEachRun } from "../../../src/durable/journal/forEachPage.ts"
 import type { RunFilter } from "../../../src/durable/journal/Journal.ts"
@@ -22,8 +22,8 @@ const movingRuns = fc.array(
   { maxLength: 150, size: "max" }
 )
 
-it("a search whose scans have different snapshots finds the runs that move between its ranges", () => {
-  fc.assert(
+it("a search whose scans have different snapshots finds the runs that move between its ranges", async () => {
+  await fc.assert(
     fc.property(movingRuns, fc.integer({ min: 1, max: 4 }), fc.integer({ min: 1, max: 30 }), (runs, limit, rarity) => {
       const keys = Array.from(runs, (_, index) => runs.length - index)
       const isMatch = (key: number): boolean => runs[key - 1]!.isWanted && key % rarity === 0

@@ -34,13 +34,15 @@ const loggerOf = (warnings: Array<string>) => {
   return { debug() {}, info() {}, warn: add, error: add }
 }
 
+const machines = await fc.sample(anyMachineWithoutWork, { numRuns: 8 })
+
 describe.each([
   ["SQLite", sqliteJournal],
   ["PostgreSQL", postgresJournal(() => server().url)]
 ])("in %s", (_, makeJournal) => {
   it.live.each(["running", "down"])("a burst of `drop` signals is handled in order if the worker is %s", (worker) =>
     Effect.forEach(
-      fc.sample(anyMachineWithoutWork, 8),
+      machines,
       Effect.fnUntraced(
         function* (machine) {
           const calls: Array<string> = []

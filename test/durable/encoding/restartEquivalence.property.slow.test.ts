@@ -160,7 +160,7 @@ it.each(seeds)(
   "restarting a run does not change the data or idempotency keys that its handlers see (seed: %s)",
   (seed) =>
     fc.assert(
-      fc.asyncProperty(cases, async (given) => {
+      fc.property(cases, async (given) => {
         const undisturbed = await runPayouts(given, "1 second", false)
         expect(undisturbed?.filter((line) => line.startsWith("item"))).toHaveLength(given.values.length)
         expect(await runPayouts(given, "1 minute", false)).toEqual(undisturbed)

@@ -6,9 +6,9 @@ import { expect, it } from "vitest"
 import * as z from "zod"
 import { deleteRuns } from "../../../src/durable/client/deleteRuns.ts"
 import { Journal } from "../../../src/durable/journal/Journal.ts"
+import { purgeBatch } from "../../support/purge.ts"
 import { closeLater, eventually, go, makeTree, openClient, openWorker, range, Tree } from "./application.ts"
 import { databasesOfTests } from "./databases.ts"
-import { purgeBatch } from "../../support/purge.ts"
 
 const newDatabase = databasesOfTests()
 
@@ -248,7 +248,7 @@ it("the dashboard loads one page of runs for 50 workflows, and its pages show ea
   const handler = web!.handler({ page: "/runs", workflows, authorize: () => true })
   for (const query of ["", "?status=running", "?search=shown-", "?state=Charge"]) {
     const ids: Array<string> = []
-    for (let path: string | undefined = `/runs${query}`; path !== undefined; ) {
+    for (let path: string | undefined = `/runs${query}`; path !== undefined;) {
       let page = ""
       const { rows, statements } = await db.cost(
         async () => {

@@ -2,10 +2,10 @@
 import { Effect } from "effect"
 import { expect, it } from "vitest"
 import { Journal } from "../../../src/durable/journal/Journal.ts"
+import { purgeBatch } from "../../support/purge.ts"
 import { eventually } from "./application.ts"
 import { databasesOfTests } from "./databases.ts"
 import { type Database, fill, openWorker, statistics } from "./skewed.ts"
-import { purgeBatch } from "../../support/purge.ts"
 
 const newDatabase = databasesOfTests()
 

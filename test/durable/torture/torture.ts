@@ -176,7 +176,7 @@ export async function* torture(
   signal = new AbortController().signal,
   programs: Programs = {}
 ): AsyncGenerator<Report> {
-  for (let left = kills; left > 0; ) {
+  for (let left = kills; left > 0;) {
     const report = await deliver(program, parcels, left, signal, programs)
     left -= Object.values(report.kills).reduce((sum, count) => sum + count, 0)
     yield report

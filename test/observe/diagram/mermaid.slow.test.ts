@@ -113,7 +113,7 @@ describe("rendering with Mermaid", () => {
   })
 
   it("random graphs with random names are rendered with all their nodes and edges", () =>
-    fc.assert(fc.asyncProperty(drawable, expectDrawn), { numRuns: 5 }))
+    fc.assert(fc.property(drawable, expectDrawn), { numRuns: 5 }))
 })
 
 describe("flowcharts that exceed Mermaid's limits", () => {

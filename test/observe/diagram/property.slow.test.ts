@@ -10,8 +10,8 @@ import { contentsOf, decodeId, readMermaid, readSvg, withoutPort } from "./read.
 const shown = (text: string): string => text.replace(/[\p{Cc}\p{Cs}\uFFFE\uFFFF]/gu, " ")
 const collapsed = (text: string): string => shown(text).replace(/\s+/g, " ").trim()
 
-it("the Mermaid flowchart of a random graph contains every state, exit and edge exactly once", () => {
-  fc.assert(
+it("the Mermaid flowchart of a random graph contains every state, exit and edge exactly once", async () => {
+  await fc.assert(
     fc.property(drawable, (drawable) => {
       const { fallback, places, entries } = drawable.graph
       const { edges, nodes, unread } = readMermaid(Diagram.mermaid(drawable))
@@ -37,7 +37,7 @@ it("the Mermaid flowchart of a random graph contains every state, exit and edge 
 
 it("the SVG of a random graph contains every state, exit and edge exactly once, with no overlapping nodes", async () => {
   await fc.assert(
-    fc.asyncProperty(drawable, async (drawable) => {
+    fc.property(drawable, async (drawable) => {
       const diagram = readSvg(await Effect.runPromise(Diagram.svg(drawable)))
       const { edges, places } = contentsOf(drawable)
       const drawn = diagram.nodes.filter(({ id }) => !/^~(to|any)/.test(id))

@@ -346,7 +346,7 @@ describe("runs drawn over an SVG diagram", () => {
       const plain = readMermaid(Diagram.mermaid(workflow("Trip"), { callees: [workflow("Flight")] }))
       const places = everything.graph.places.map(({ name }) => name)
       await fc.assert(
-        fc.asyncProperty(arbitrary, async (run) => {
+        fc.property(arbitrary, async (run) => {
           const { edges, nodes, unread } = readMermaid(Diagram.mermaid(workflow("Trip"), { run }))
           expect(nodes.map(({ id, lines }) => [id, lines[0]])).toEqual(
             plain.nodes.map(({ id, lines }) => [id, lines[0]])

@@ -3,6 +3,7 @@ import { Cause, Exit } from "effect"
 import type { RunEvent } from "sluice/types"
 
 export type { RunEvent }
+
 type Tag = RunEvent["_tag"]
 type EventOf<T extends Tag> = Extract<RunEvent, { readonly _tag: T }>
 type Signature = "_tag" | "workflow" | "runId" | "time" | "state"

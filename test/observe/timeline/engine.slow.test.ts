@@ -350,7 +350,7 @@ describe("random workflows", () => {
   // The comparison covers steps, attempts, branches and compensations.
   it("`readHistory` builds a history that agrees with the events emitted during the run", async () => {
     await fc.assert(
-      fc.asyncProperty(scenario, async (random) => {
+      fc.property(scenario, async (random) => {
         const told = await collectEvents(random)
         const runs = Array.groupBy(readHistory(told).runs.flatMap(withChildRuns), runKeyOf)
         const events = Array.groupBy(told, runKeyOf)
@@ -363,7 +363,7 @@ describe("random workflows", () => {
 
   it("the SVG and text timelines keep a valid layout at any point during a run", async () => {
     await fc.assert(
-      fc.asyncProperty(scenario, fc.nat(100), async (random, percentage) => {
+      fc.property(scenario, fc.nat(100), async (random, percentage) => {
         const events = await collectEvents(random)
         const known = events.slice(0, Math.ceil((events.length * percentage) / 100))
         const timeline = readTimeline(Timeline.svg(known))

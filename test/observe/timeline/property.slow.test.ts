@@ -21,8 +21,8 @@ describe.each([
   ["realistic random runs", runs],
   ["randomly shuffled events", anything]
 ] as const)("generated timelines (input: %s)", (_, arbitrary) => {
-  it("no line of a text timeline exceeds the requested width", () => {
-    fc.assert(
+  it("no line of a text timeline exceeds the requested width", async () => {
+    await fc.assert(
       fc.property(arbitrary, widths, (events, width) => {
         const lines = Timeline.text(events, { width }).split("\n")
         expect(Math.max(...lines.map(columns))).toBeLessThanOrEqual(width)
@@ -31,8 +31,8 @@ describe.each([
   })
 
   // The text version of the timeline gives the expected number of rows.
-  it("an SVG timeline fits all its rows inside the image without overlaps", () => {
-    fc.assert(
+  it("an SVG timeline fits all its rows inside the image without overlaps", async () => {
+    await fc.assert(
       fc.property(arbitrary, (events) => {
         const timeline = readTimeline(Timeline.svg(events))
         const lines = Timeline.text(events).split("\n").slice(1, -1)
@@ -45,8 +45,8 @@ describe.each([
   })
 
   // A collapsed timeline may leave runs out.
-  it("every run is drawn, and every row has a bar", () => {
-    fc.assert(
+  it("every run is drawn, and every row has a bar", async () => {
+    await fc.assert(
       fc.property(arbitrary, (events) => {
         const { lanes } = readTimeline(Timeline.svg(events))
         expect(lanes.filter(({ bars }) => bars.length === 0)).toEqual([])
@@ -59,8 +59,8 @@ describe.each([
   })
 })
 
-it("a timeline shows work in progress if a run is unfinished, and none if all runs have finished", () => {
-  fc.assert(
+it("a timeline shows work in progress if a run is unfinished, and none if all runs have finished", async () => {
+  await fc.assert(
     fc.property(runs, (events) => {
       const ended = new Set(events.filter(({ _tag }) => _tag === "RunFinished").map(({ runId }) => runId))
       const open = [...idsOf(events)].filter((id) => !ended.has(id.split(" ")[1]!))

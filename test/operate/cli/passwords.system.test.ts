@@ -1,7 +1,7 @@
 /** No message of the CLI repeats a database password. Every URL here is invalid, or names the test's own server. */
 import { expect, it } from "vitest"
 import { serverOfTests } from "../../durable/postgres.ts"
-import { recent, run, runHere } from "./project.ts"
+import { run, runHere } from "./project.ts"
 
 const server = serverOfTests()
 
@@ -91,7 +91,7 @@ it("a real process hides a password in SLUICE_URL, and in an unexpected error", 
     [["move", "--db", "."], "unencoded /"],
     [["list", "--db", urlWith("Alpha".repeat(1000))], "ENAMETOOLONG"]
   ] as const) {
-    const { stderr, stdout } = await run(recent, import.meta.dirname, recent, [...main, ...args], {
+    const { stderr, stdout } = await run(import.meta.dirname, process.execPath, [...main, ...args], {
       SLUICE_URL: urlWith("x/Alpha")
     })
     expect(stdout + stderr).toContain(expected)

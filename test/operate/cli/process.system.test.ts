@@ -7,9 +7,9 @@ import { existsSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import * as Diagram from "sluice/diagram"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
-import { isLong, long } from "../../support/long.ts"
+import { long } from "../../support/long.ts"
 import { trip } from "../../support/travel-booking/trip.ts"
-import { ask, makePackedProject, own, packedCommand, recent, run, runHere, withoutReader } from "./project.ts"
+import { makePackedProject, packedCommand, run, runHere, withoutReader } from "./project.ts"
 
 let project: string
 beforeAll(() => {
@@ -28,18 +28,18 @@ const failure = (message: string) => ({
 })
 
 /** Runs a shell command line with `pipefail`, so that a failure anywhere in a pipeline gives a non-zero exit code. */
-const shell = (node: string, line: string) => run(node, project, "bash", ["--norc", "-c", `set -o pipefail; ${line}`])
+const shell = (line: string) => run(project, "bash", ["--norc", "-c", `set -o pipefail; ${line}`])
 
 describe.concurrent("the installed CLI", () => {
   it("`npx sluice --version` runs the installed CLI and prints its version", async () => {
     const env = { npm_config_update_notifier: "false", npm_config_cache: at("cache") }
-    const { code, stderr, stdout } = await run(own, project, "npx", ["--no-install", "sluice", "--version"], env)
+    const { code, stderr, stdout } = await run(project, "npx", ["--no-install", "sluice", "--version"], env)
     expect({ code, stderr }).toEqual({ code: 0, stderr: "" })
     expect(stdout).toMatch(/^sluice v\d+\.\d+\.\d+\n$/)
   })
 
   it("the bash completion script completes subcommands, flags, flag values and file names", async () => {
-    const { code, stderr, stdout } = await run(own, project, "bash", ["--norc", "-c", completions])
+    const { code, stderr, stdout } = await run(project, "bash", ["--norc", "-c", completions])
     expect({ code, stderr }).toEqual({ code: 0, stderr: "" })
     expect(stdout.split("\n")).toEqual([
       "diagram check publish runs",
@@ -75,7 +75,7 @@ describe.concurrent("the installed CLI", () => {
   )
 
   long.it("the process exits with a timeout error if a module never finishes loading", async () => {
-    const { code, stderr } = await run(own, project, "sluice", ["check", "never.mjs", "--timeout", "100 millis"])
+    const { code, stderr } = await run(project, "sluice", ["check", "never.mjs", "--timeout", "100 millis"])
     expect(code).toBe(1)
     expect(stderr).toContain(`'${at("never.mjs")}' did not load within 100ms`)
   })
@@ -95,68 +95,62 @@ complete_line sluice diagram --format ""
 complete_line sluice check tw
 `
 
-/** The oldest Node that the package supports. The long tests also use a recent Node. */
-const nodes = isLong ? [own, recent] : [own]
+describe.concurrent("loading a module", () => {
+  const sluice = (...args: ReadonlyArray<string>) => run(project, "sluice", args)
 
-describe.concurrent.each(nodes.map((node) => ({ node, release: ask(node, "process.version") })))(
-  "on Node $release",
-  ({ node }) => {
-    const sluice = (...args: ReadonlyArray<string>) => run(node, project, "sluice", args)
+  it("`sluice check` finds a definition that a CommonJS module exports", async () => {
+    const { code, stdout } = await sluice("check", "common.cjs")
+    expect(code).toBe(0)
+    expect(stdout.match(/^\S.*$/gm)).toEqual(["default (definition 'Old'): 1 state, 1 exit, 1 edge"])
+  })
 
-    it("`sluice check` finds a definition that a CommonJS module exports", async () => {
-      const { code, stdout } = await sluice("check", "common.cjs")
+  long.it(
+    "the CLI writes its whole output to a slow pipe, then exits although the loaded module keeps a timer running",
+    async () => {
+      const { code, stdout } = await shell("sluice diagram large.mjs --format json | (sleep 1; cat)")
       expect(code).toBe(0)
-      expect(stdout.match(/^\S.*$/gm)).toEqual(["default (definition 'Old'): 1 state, 1 exit, 1 edge"])
+      expect(JSON.parse(stdout).places).toHaveLength(2_001)
+    }
+  )
+
+  long.it("the CLI exits with code 0 if `head` closes the pipe after the first line", async () => {
+    expect(await shell("sluice diagram large.mjs --format json | head -n 1")).toEqual({
+      code: 0,
+      stdout: "{\n",
+      stderr: ""
     })
+  })
 
-    long.it(
-      "the CLI writes its whole output to a slow pipe, then exits although the loaded module keeps a timer running",
-      async () => {
-        const { code, stdout } = await shell(node, "sluice diagram large.mjs --format json | (sleep 1; cat)")
-        expect(code).toBe(0)
-        expect(JSON.parse(stdout).places).toHaveLength(2_001)
-      }
-    )
-
-    long.it("the CLI exits with code 0 if `head` closes the pipe after the first line", async () => {
-      expect(await shell(node, "sluice diagram large.mjs --format json | head -n 1")).toEqual({
-        code: 0,
-        stdout: "{\n",
-        stderr: ""
-      })
-    })
-
-    long.it.each([
-      [
-        "trap.mjs",
-        `WorkflowDefinitionError: Workflow 'Trap' has these problems:
+  long.it.each([
+    [
+      "trap.mjs",
+      `WorkflowDefinitionError: Workflow 'Trap' has these problems:
     - state 'Check' has the target 'Typo', which is not declared
     - no exit can be reached from state 'Retry'
   at file://%/trap.mjs:9:4`
-      ],
-      [
-        "no-name.mjs",
-        "SyntaxError: The requested module './two.mjs' does not provide an export named 'Nobody'\n  at file://%/no-name.mjs:1"
-      ]
-    ])("the error gives the reason and the source location if a module fails to load: %s", async (file, issue) => {
-      expect(await sluice("check", file)).toEqual(failure(`'%/${file}' could not be loaded:\n  ${issue}`))
-    })
+    ],
+    [
+      "no-name.mjs",
+      "SyntaxError: The requested module './two.mjs' does not provide an export named 'Nobody'\n  at file://%/no-name.mjs:1"
+    ]
+  ])("the error gives the reason and the source location if a module fails to load: %s", async (file, issue) => {
+    expect(await sluice("check", file)).toEqual(failure(`'%/${file}' could not be loaded:\n  ${issue}`))
+  })
 
-    long.it("the CLI exits with code 1 if a module calls `process.exit(0)` while loading", async () => {
-      expect(await sluice("check", "ends.mjs")).toEqual({
-        code: 1,
-        stdout: "",
-        stderr: `'${at("ends.mjs")}' ended the process while it was loaded\n`
-      })
+  long.it("the CLI exits with code 1 if a module calls `process.exit(0)` while loading", async () => {
+    expect(await sluice("check", "ends.mjs")).toEqual({
+      code: 1,
+      stdout: "",
+      stderr: `'${at("ends.mjs")}' ended the process while it was loaded\n`
     })
-  }
-)
+  })
+})
 
 long.describe("a pipe without a reader", () => {
   it.each(["check two.mjs", "--help"])(
     "the CLI exits with code 0 and no error if stdout is a closed pipe (arguments: %s)",
     async (args) => {
-      expect(await shell(recent, withoutReader(`sluice ${args}`))).toEqual({ code: 0, stdout: "", stderr: "" })
+      expect(await shell(withoutReader(`sluice ${args}`))).toEqual({ code: 0, stdout: "", stderr: "" })
     }
   )
 })
@@ -167,7 +161,7 @@ long.describe.skipIf(!existsSync("/dev/full"))("a full disk", () => {
   it.each(["diagram checkout.mjs", "--help"])(
     "the CLI exits with code 1 and reports ENOSPC if stdout goes to a full disk (arguments: %s)",
     async (args) => {
-      expect(await shell(recent, `sluice ${args} > /dev/full`)).toEqual({
+      expect(await shell(`sluice ${args} > /dev/full`)).toEqual({
         code: 1,
         stdout: "",
         stderr: `The standard output ${full}`
@@ -176,37 +170,27 @@ long.describe.skipIf(!existsSync("/dev/full"))("a full disk", () => {
   )
 
   it("the CLI exits with code 1 and reports ENOSPC if the `--out` file cannot be written", async () => {
-    const { code, stderr } = await shell(recent, "sluice diagram checkout.mjs --format json --out /dev/full")
+    const { code, stderr } = await shell("sluice diagram checkout.mjs --format json --out /dev/full")
     expect({ code, stderr }).toEqual({ code: 1, stderr: `\nERROR\n  '/dev/full' ${full}` })
   })
 })
 
 describe.concurrent("loading TypeScript modules", () => {
-  const strip = { NODE_OPTIONS: "--no-experimental-strip-types" }
-  const unable = [
-    { node: own, env: {} },
-    { node: recent, env: strip }
-  ]
-    // The machine may have a recent Node of its own.
-    .filter(({ env, node }) => env === strip || ask(node, "process.features.typescript") !== "strip")
-    .map((one) => ({ ...one, release: ask(one.node, "process.version") }))
+  const strip = { NODE_OPTIONS: "--no-strip-types" }
 
   it("the CLI loads a TypeScript module on a Node that can strip types", async () => {
-    expect(await run(recent, project, "sluice", ["diagram", "travel-booking/trip.ts"])).toEqual({
+    expect(await run(project, "sluice", ["diagram", "travel-booking/trip.ts"])).toEqual({
       code: 0,
       stdout: Diagram.mermaid(trip),
       stderr: ""
     })
   })
 
-  long.it.each(unable)(
-    "the CLI advises upgrading or compiling first on a Node that cannot strip types: $release",
-    async ({ env, node, release }) => {
-      expect(await run(node, project, "sluice", ["check", "travel-booking/trip.ts"], env)).toEqual(
-        failure(`'%/travel-booking/trip.ts' could not be loaded:
+  long.it("the CLI advises upgrading or compiling first on a Node that cannot strip types", async () => {
+    expect(await run(project, "sluice", ["check", "travel-booking/trip.ts"], strip)).toEqual(
+      failure(`'%/travel-booking/trip.ts' could not be loaded:
   TypeError: Unknown file extension ".ts" for %/travel-booking/trip.ts
-  Node ${release} does not run TypeScript: use 22.18 or later, or compile it first`)
-      )
-    }
-  )
+  Node ${process.version} does not run TypeScript: use 26 without --no-strip-types, or compile it first`)
+    )
+  })
 })

@@ -3,9 +3,9 @@
  * the CLI in the test process) or the packed package with its binary linked by npm.
  */
 import { execFile } from "node:child_process"
-import { cpSync, existsSync, mkdirSync, mkdtempSync, realpathSync, symlinkSync, writeFileSync } from "node:fs"
+import { cpSync, mkdirSync, mkdtempSync, realpathSync, symlinkSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
-import { delimiter, dirname, join } from "node:path"
+import { delimiter, join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { format } from "node:util"
 import { Console, Effect, Layer, Path, Runtime } from "effect"
@@ -15,17 +15,6 @@ import * as platform from "../../../src/operate/cli/platform.ts"
 import { executeSync, limited } from "../../support/children.ts"
 import { installed, makeProject } from "../../types/project.ts"
 import { modules } from "./modules.ts"
-
-const path = (process.env.PATH ?? "").split(delimiter).filter((directory) => !directory.includes("node_modules"))
-
-/** The Node of the machine, which may be as old as the package allows. */
-export const own = path.map((directory) => join(directory, "node")).find((file) => existsSync(file))!
-
-/** The Node that the package is developed with. */
-export const recent = process.execPath
-
-/** Evaluates an expression with the given Node binary. */
-export const ask = (node: string, expression: string): string => executeSync(node, ["-p", expression]).trim()
 
 const repository = fileURLToPath(new URL("../../..", import.meta.url))
 
@@ -74,16 +63,15 @@ export interface Ended {
   readonly stderr: string
 }
 
-/** Runs a program in a project as a shell would, with the given `node` binary on the PATH. */
+/** Runs a program in a project as a shell would. */
 export const run = (
-  node: string,
   cwd: string,
   program: string,
   args: ReadonlyArray<string>,
   env: Readonly<Record<string, string>> = {}
 ): Promise<Ended> =>
   new Promise((resolve) => {
-    const PATH = [join(cwd, "node_modules", ".bin"), dirname(node), ...path].join(delimiter)
+    const PATH = [join(cwd, "node_modules", ".bin"), process.env.PATH].join(delimiter)
     const { NODE_COMPILE_CACHE } = process.env
     const options = { ...limited, cwd, env: { PATH, NO_COLOR: "1", NODE_COMPILE_CACHE, ...env }, maxBuffer: 10_000_000 }
     const child = execFile(program, args, options, (_, stdout, stderr) =>

@@ -7,7 +7,7 @@ import { open } from "sluice/promise"
 import { afterAll, expect, it, onTestFinished } from "vitest"
 import { sluice } from "../../../src/operate/cli/command.ts"
 import { installed } from "../../types/project.ts"
-import { makeSourceProject, recent, run, runHere } from "../cli/project.ts"
+import { makeSourceProject, run, runHere } from "../cli/project.ts"
 import { patiently } from "../outage.ts"
 import { codec, codecWith } from "./codec.ts"
 import { databases, markersIn } from "./databases.ts"
@@ -148,7 +148,7 @@ it("without it, a command either takes effect and exits with 0, or changes nothi
 it("a process of its own lacks the codec of a SQLite file, and a wrong key is refused in any process", async () => {
   const { cli, db } = await service("SQLite", ["hold"])
   const main = ["--import", "../../support/register.mjs", "../../../src/operate/cli/main.ts"]
-  const ended = await run(recent, import.meta.dirname, recent, [
+  const ended = await run(import.meta.dirname, process.execPath, [
     ...main,
     "runs",
     "signal",

@@ -3,7 +3,7 @@ import { request } from "node:http"
 import { assert, it } from "@effect/vitest"
 import { Effect } from "effect"
 import { HttpServer } from "effect/http"
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { character } from "../../support/character.ts"
 import { card, routes, send, served } from "./shop.ts"
 
@@ -83,7 +83,7 @@ it.live(
       const port = "port" in address ? address.port : 0
       yield* Effect.promise(() =>
         fc.assert(
-          fc.asyncProperty(wrong, async (sent) => {
+          fc.property(wrong, async (sent) => {
             const { status, text } = await sendTo(port, sent)
             assert.isTrue(status >= 400 && status < 500, `${status} ${text}`)
             // The router itself answers for a path or method that no endpoint has.

@@ -6,7 +6,7 @@ import { open } from "sluice/promise"
 import { expect, it, onTestFinished } from "vitest"
 import { newSchema, serverOfTests } from "../../durable/postgres.ts"
 import { long } from "../../support/long.ts"
-import { recent, run } from "../cli/project.ts"
+import { run } from "../cli/project.ts"
 import { batch, doc, journalAt, tags } from "./documents.ts"
 
 const server = serverOfTests()
@@ -31,7 +31,7 @@ const check = async (count: number, kilobytes: number, status: string, kind: str
   const node = ["--max-old-space-size=256", "--import", "../../support/register.mjs", "operator.ts"]
   const target = flag === "--db" && status === "waiting" ? [newUrl()] : []
   const args = [...node, flag, location, status, `${count}`, ...target]
-  const { code, stderr, stdout } = await run(recent, import.meta.dirname, recent, args)
+  const { code, stderr, stdout } = await run(import.meta.dirname, process.execPath, args)
   expect(code, stdout + stderr.slice(0, 3000)).toBe(0)
 }
 

@@ -163,8 +163,7 @@ export type Change =
  * Deploys that change timers or branches. Some are unsafe, so they only occur in scenarios that run the deploy check.
  */
 export type HandlerChange =
-  | ("remind" | "laterTimer" | "moreTimers" | "fewerTimers")
-  | ("moreBranches" | "fewerBranches" | "otherBranch")
+  ("remind" | "laterTimer" | "moreTimers" | "fewerTimers") | ("moreBranches" | "fewerBranches" | "otherBranch")
 
 /**
  * Ways in which the journal is slow without failing. `slowWrite` delays a worker's next write, and `slowAnswer` only

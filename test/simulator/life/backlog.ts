@@ -1,7 +1,6 @@
 /** Adds shared rate limits and skipped signals to a scenario. */
 import type { Dice } from "./Dice.ts"
-import { mapSteps } from "./Life.ts"
-import { type Act, allSteps, type Event, hasBranches, type Life, type Step } from "./Life.ts"
+import { type Act, allSteps, type Event, hasBranches, type Life, mapSteps, type Step } from "./Life.ts"
 
 /**
  * In these steps, each handler call passes the rate limit exactly once, so the checks can count calls to verify the

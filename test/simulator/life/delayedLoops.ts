@@ -1,7 +1,6 @@
 /** Lets a step repeat itself after a delay, during which a timer from its first round comes due. */
 import type { Dice } from "./Dice.ts"
-import { mapSteps } from "./Life.ts"
-import { allSteps, type Event, isShipment, type Life, type Step } from "./Life.ts"
+import { allSteps, type Event, isShipment, type Life, mapSteps, type Step } from "./Life.ts"
 
 export const withDelayedLoop = (life: Life, dice: Dice): Life => {
   const candidates = allSteps(life.steps).filter((step) => !step.back && !isShipment(step))

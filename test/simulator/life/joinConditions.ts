@@ -1,7 +1,7 @@
 /** Gives some of a scenario's joins an `until` condition. */
 import type { Dice } from "./Dice.ts"
-import { mapSteps } from "./Life.ts"
 import type { Life, Step } from "./Life.ts"
+import { mapSteps } from "./Life.ts"
 
 /** Steps with `Join.all` are left alone, because the rest of the scenario may rely on all of their branches. */
 export const withJoinConditions = (life: Life, dice: Dice): Life => ({

@@ -3,8 +3,7 @@ import { Struct } from "effect"
 import { hasPhaseDeadline } from "../program/phases.ts"
 import { dateOf } from "../program/route.ts"
 import type { Dice } from "./Dice.ts"
-import { mapSteps } from "./Life.ts"
-import { allSteps, type Event, isShipment, type Life, type Step } from "./Life.ts"
+import { allSteps, type Event, isShipment, type Life, mapSteps, type Step } from "./Life.ts"
 
 export const withPhaseDelay = (life: Life, dice: Dice): Life => {
   if (!dice.allows("phaseDelays")) return withoutPhaseDelays(life)

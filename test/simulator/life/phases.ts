@@ -1,7 +1,7 @@
 /** Gives some durable scenarios phases, and more of the catches and timers that move into them. */
 import type { Dice } from "./Dice.ts"
-import { mapSteps } from "./Life.ts"
 import type { Life, Step } from "./Life.ts"
+import { mapSteps } from "./Life.ts"
 
 export const withPhases = (life: Life, dice: Dice): Life => {
   if (life.noJournal || !dice.has("phases", 0.6)) return life

@@ -51,7 +51,7 @@ const isProgram = ({ steps }: Life): boolean =>
 export const shrink = async (failing: Life, fails: (life: Life) => Promise<boolean>): Promise<Life> => {
   let life = failing
   for (const cut of cuts)
-    for (let index = 0; index < smaller(life, cut).length; ) {
+    for (let index = 0; index < smaller(life, cut).length;) {
       // Cuts only delete optional properties and array elements, so the result is still a `Life`.
       const candidate = smaller(life, cut)[index] as Life
       if (isProgram(candidate) && (await fails(candidate))) life = candidate

@@ -3,8 +3,7 @@
  * deadline.
  */
 import type { Dice } from "./Dice.ts"
-import { mapSteps } from "./Life.ts"
-import { type Act, allSteps, type Event, isShipment, type Life, type Step } from "./Life.ts"
+import { type Act, allSteps, type Event, isShipment, type Life, mapSteps, type Step } from "./Life.ts"
 
 /** Ends each child with a shipment, which cannot be undone, and cancels the order while the carrier is failing. */
 export const withShipping = (life: Life, dice: Dice): Life => {

@@ -3,8 +3,7 @@
  * state's work. guideCoverage.slow.test.ts fails if the guide teaches a method that no scenario uses.
  */
 import type { Dice } from "./Dice.ts"
-import { mapSteps } from "./Life.ts"
-import { hasBranches, type Life, needsApproval, type Step, withoutRejectedRetry } from "./Life.ts"
+import { hasBranches, type Life, mapSteps, needsApproval, type Step, withoutRejectedRetry } from "./Life.ts"
 
 const withBranchForms = (original: Step, dice: Dice): Step => {
   const { child, join, kind, until } = original

@@ -1,5 +1,5 @@
 /** Recognizes the code of an async signal or timer handler, which has no fiber to identify it. */
-import { type AsyncStorage, makeCheapAsyncStorage } from "../../base/asyncHooks.ts"
+import { type AsyncStorage, makeAsyncStorage } from "../../base/asyncHooks.ts"
 import type { Perform, Run, Visit } from "../visit/Visit.ts"
 
 /** `null` if the runtime has none. */
@@ -12,7 +12,7 @@ export const withKnownAsyncContext =
     const { droppedSignals, signalsWithReply } = visit.runtime.machine
     if (visit.frame?.call === undefined || signalsWithReply.size === 0 || droppedSignals.size === 0)
       return perform(visit)
-    if (storage === undefined) storage = makeCheapAsyncStorage() ?? null
+    if (storage === undefined) storage = makeAsyncStorage() ?? null
     return storage === null ? perform(visit) : storage.run(visit, perform, visit)
   }
 

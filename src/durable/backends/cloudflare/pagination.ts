@@ -40,7 +40,7 @@ export const readPage = Effect.fnUntraced(function* (
   execute: (...args: Arguments) => Effect.Effect<unknown, unknown>
 ): Effect.fn.Return<{ readonly value: unknown; readonly hasMore?: true }, unknown> {
   const value: Array<unknown> = []
-  for (let size = 0; ; ) {
+  for (let size = 0; ;) {
     const remainingArgs = nextPageArguments(method, args, value)
     const limit = Number(remainingArgs[2])
     // The cast is sound because every paginated method returns an array.

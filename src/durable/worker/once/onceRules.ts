@@ -13,8 +13,7 @@ export interface KnownResults {
 }
 
 type OnceVerdict =
-  | { readonly _tag: "replay" | "migrateRow"; readonly stored: StoredResult }
-  | { readonly _tag: "askOperator" | "call" }
+  { readonly _tag: "replay" | "migrateRow"; readonly stored: StoredResult } | { readonly _tag: "askOperator" | "call" }
 
 export const judgeOnceCall = ({ hasRenames, recorded, row, version }: KnownResults): OnceVerdict => {
   if (recorded !== "unknown" && recorded?.stored !== undefined) return { _tag: "replay", stored: recorded.stored }

@@ -36,9 +36,9 @@ const containers: ReadonlyArray<(inner: unknown) => unknown> = [
   (inner) => new Map([[inner, "value"]])
 ]
 
-it("a payload is a change exactly if something in it differs, however deeply that is nested", () => {
+it("a payload is a change exactly if something in it differs, however deeply that is nested", async () => {
   const path = fc.array(fc.constantFrom(...containers), { maxLength: 3 })
-  fc.assert(
+  await fc.assert(
     fc.property(path, (path) => {
       for (const leaf of leaves) {
         const build = (n: number) => path.reduce((inner, wrap) => wrap(inner), leaf(n))

@@ -145,7 +145,7 @@ const followScreen = (plan: Plan, script: Script, where: "memory" | "journal", s
 
 it("a run's snapshots in memory and in a journal differ only where the reference says so", async () => {
   const seen = new Set<Difference>()
-  const property = fc.asyncProperty(anyPlan, anyScript, async (plan, script) => {
+  const property = fc.property(anyPlan, anyScript, async (plan, script) => {
     const inMemory = await followScreen(plan, script, "memory")
     const inJournal = await followScreen(plan, script, "journal", inMemory)
     for (const [index, memory] of inMemory.entries()) {

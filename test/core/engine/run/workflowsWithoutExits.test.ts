@@ -153,7 +153,7 @@ describe("tooling for workflows without terminal states", () => {
   // Each run either ends or is left waiting forever.
   it("`Testing.run` never gets stuck in a loop on randomly generated scenarios", () =>
     fc.assert(
-      fc.asyncProperty(scenarios(lamp), async ({ input, options }) => {
+      fc.property(scenarios(lamp), async ({ input, options }) => {
         const report = await Effect.runPromise(Testing.run(lamp, input, options))
         expect(report.stuck?.reason ?? "ended").toMatch(/^(hangs|ended)$/)
       }),

@@ -4,8 +4,8 @@ import { Effect, Exit, Fiber, Logger, Schema } from "effect"
 import { TestClock } from "effect/testing"
 import { NotWaiting, RunNotFound, Workflow } from "sluice"
 import { untyped } from "../../../support/loose.ts"
-import { Confirm, Create, Onboarding, onboarding, Send } from "./onboarding.ts"
 import { Boom, defectsOf, ended, errorOf } from "../../../support/runs.ts"
+import { Confirm, Create, Onboarding, onboarding, Send } from "./onboarding.ts"
 
 const notWaiting = (signal: string) => new NotWaiting({ workflow: "Onboarding", runId: "ada", signal })
 

@@ -10,7 +10,7 @@ import { seeds } from "../../../support/seeds.ts"
 it.live.each(seeds)("results are in item order, whichever item ends first (random seed: %i)", (seed) =>
   Effect.gen(function* () {
     const lists = fc.array(fc.integer({ min: 1, max: 1000 }), { minLength: 2, maxLength: 40, size: "max" })
-    for (const delays of fc.sample(lists, { seed, numRuns: 20 })) {
+    for (const delays of yield* Effect.promise(() => fc.sample(lists, { seed, numRuns: 20 }))) {
       const Work = Fan.forEach(
         "Work",
         () => delays,

@@ -142,13 +142,13 @@ describe("`sleepUntilFirst`", () => {
 })
 
 describe("a deadline", () => {
-  it("has as much time left as its duration, less the time that has really passed, whatever the clock does", () => {
+  it("has as much time left as its duration, less the time that has really passed, whatever the clock does", async () => {
     const change = fc.record({
       elapsed: fc.nat(1000),
       // Only a clock that shows less than it did before is known to have been set back.
       jump: fc.oneof(fc.constant(0), fc.nat(10_000), fc.integer({ min: -100_000, max: -1001 }))
     })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(change, { maxLength: 8 }), (changes) => {
         const computer = new Computer()
         const deadline = computer.deadline(limits.duration)

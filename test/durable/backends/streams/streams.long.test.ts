@@ -86,7 +86,7 @@ it("if a Durable Object restarts while a run is streaming text, an HTTP client t
     const reader = (await workerd.fetch("/chats/c/stream", { headers }))
       .body!.pipeThrough(new TextDecoderStream())
       .getReader()
-    for (let text = ""; ; ) {
+    for (let text = ""; ;) {
       const { done, value = "" } = await reader.read()
       text += value
       const entries = Array.from(text.matchAll(/^data: (.*)\n/gm), ([, data]) => JSON.parse(data!))

@@ -83,7 +83,7 @@ const workWhenDue = (
     const id = yield* asClient(Durable.start(Order, undefined, options))
     const others = Object.keys(at).map(Number).sort()
     const calls: Array<number> = []
-    for (let now = 0; Number.isFinite(now) && calls.length < 20; ) {
+    for (let now = 0; Number.isFinite(now) && calls.length < 20;) {
       calls.push(now)
       yield* TestClock.setTime(now * hour)
       if (others[0] === now) yield* asClient(at[others.shift()!]!(id))

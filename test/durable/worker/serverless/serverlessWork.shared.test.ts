@@ -290,7 +290,7 @@ describe.each(
   const followWakeUps = <A, E>(layer: Layer.Layer<A, E, Journal>, last: number) =>
     Effect.gen(function* () {
       const calls: Array<number> = []
-      for (let next: number | undefined = 0; next !== undefined && next <= last * minute && calls.length < 20; ) {
+      for (let next: number | undefined = 0; next !== undefined && next <= last * minute && calls.length < 20;) {
         calls.push(next / minute)
         next = yield* callAt(next, layer)
       }

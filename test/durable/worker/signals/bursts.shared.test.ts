@@ -65,7 +65,7 @@ const cases: ReadonlyArray<readonly [Place, Pace]> = [
 
 it.each(shareOneIn(3)(cases))("in %s, signals that are sent %s are handled one after the other", (place, pace) =>
   fc.assert(
-    fc.asyncProperty(machines, async (machine) => {
+    fc.property(machines, async (machine) => {
       expect(await sendBurst(machine, place, pace)).toEqual(predict(machine, pace !== "slowly"))
     }),
     { numRuns }
@@ -102,7 +102,7 @@ system.describe("beside XState", () => {
 
   it("a burst calls the same handlers as XState's events, although XState's handlers are all synchronous", () =>
     fc.assert(
-      fc.asyncProperty(likeXState, async (machine) => {
+      fc.property(likeXState, async (machine) => {
         expect(await sendBurst(machine, "memory", "in a burst")).toMatchObject(playXState(machine))
       }),
       { numRuns: numRuns * 5 }

@@ -47,18 +47,7 @@ export class Log {
 
 /** `down` kills the worker until `up`. Only signals and `cancel` apply to a run in memory. */
 type Action =
-  | "Go"
-  | "Poke"
-  | "Nudge"
-  | "Skip"
-  | "Ask"
-  | "cancel"
-  | "pause"
-  | "resume"
-  | "retry"
-  | "crash"
-  | "down"
-  | "up"
+  "Go" | "Poke" | "Nudge" | "Skip" | "Ask" | "cancel" | "pause" | "resume" | "retry" | "crash" | "down" | "up"
 
 type Acting = Effect.Effect<unknown, unknown, Job | Durable.Journal>
 

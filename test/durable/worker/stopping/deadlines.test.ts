@@ -5,8 +5,8 @@ import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { abruptly, boot, chargeOf, Order, orderAfter, orderOf, play, shipOf } from "../../../support/business.ts"
 import { untyped } from "../../../support/loose.ts"
-import { dropList } from "../items/invoices.ts"
 import { keepUp } from "../../../support/processes.ts"
+import { dropList } from "../items/invoices.ts"
 
 it.live("a run that a left-over signal starts gets its whole timeout, and no more", () =>
   play(function* () {

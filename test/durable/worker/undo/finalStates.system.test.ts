@@ -6,7 +6,6 @@ import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Logger, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { endAndFork } from "../../../support/forks.ts"
 import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import type { Change, Journal } from "../../../../src/durable/journal/Journal.ts"
 import { fingerprint } from "../../../../src/durable/versions/fingerprint.ts"
@@ -22,10 +21,11 @@ import {
   payment,
   refundsOf
 } from "../../../support/billing.ts"
+import { inMemoryLayer } from "../../../support/bothWays.ts"
+import { endAndFork } from "../../../support/forks.ts"
 import { Deeds, everywhere, keepUp, passing } from "../../../support/processes.ts"
 import { memoryJournal, sqliteJournal, storedJournal } from "../../kinds.ts"
 import { postgresJournal, serverOfTests, until } from "../../postgres.ts"
-import { inMemoryLayer } from "../../../support/bothWays.ts"
 
 const server = serverOfTests()
 

@@ -3,8 +3,8 @@ import { assert, it } from "@effect/vitest"
 import { Effect, Latch, Layer, Schedule, Schema } from "effect"
 import { CompensationFailed, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { Approve, blockAndCancel, Down, Order, openShop, promptly, Receipt, type Shop, start } from "./shop.ts"
 import { purgeBatch } from "../../../support/purge.ts"
+import { Approve, blockAndCancel, Down, Order, openShop, promptly, Receipt, type Shop, start } from "./shop.ts"
 
 class Child extends Workflow.durable("Child", { timeout: Infinity })
   .state("Pay", Schema.Int, ["Approve"])

@@ -61,7 +61,7 @@ interface Ending {
 /** Jumps from one due time to the next, which is much cheaper than keeping workers alive for weeks. */
 const workUntil = Effect.fnUntraced(function* (release: Release, daysAfterDeploy: number) {
   const end = (deployDay + daysAfterDeploy) * day
-  for (let next = 0; next < end; ) {
+  for (let next = 0; next < end;) {
     next = Math.min((yield* release.workUntilIdle())?.epochMilliseconds ?? end, end)
     yield* Effect.sleep(Math.max(1, next - (yield* Clock.currentTimeMillis)))
   }

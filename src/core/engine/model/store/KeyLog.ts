@@ -282,7 +282,7 @@ export class KeyLog {
   /** Finds the first of the `changeCount` changes of `uses`, the value before it, and the later changes of others. */
   private splitAt(uses: ReadonlySet<Use>, changeCount: number) {
     let start = this.changes.length
-    for (let left = changeCount; left > 0; ) if (uses.has(this.changes[--start]!.use)) left--
+    for (let left = changeCount; left > 0;) if (uses.has(this.changes[--start]!.use)) left--
     let { before } = this.changes[start]!.use
     if (before === unset) [start, before] = [0, this.base]
     return { start, before: recallValue(before), later: this.changes.slice(start).filter(({ use }) => !uses.has(use)) }
