@@ -18,7 +18,7 @@ export const findRepeatedWork = ({ records }: OwnedRun, waitSet: WaitSet): strin
   // A backlog at a shared rate can take hours, so such a run leaves even if it then repeats a failed attempt.
   const isAtSharedRate = Iterable.some(waitSet.waits, ({ service }) => service !== undefined)
   return !isAtSharedRate && records.hasLossyFailure
-    ? "a branch's error would lose its class or fields in the journal"
+    ? "the error of a branch or of the join would lose its class or fields in the journal"
     : undefined
 }
 

@@ -127,3 +127,23 @@ it.live("a run that only waits to retry delays no shutdown", () =>
     expect(yield* Durable.get(Batch, "b")).toMatchObject({ status: "waiting", retrying: { failedAttempts: 1 } })
   })
 )
+
+it.live.each((["crash", "shutdown"] as const).flatMap((mishap) => [0, 2].map((times) => [mishap, times] as const)))(
+  "an item that has failed for good is not called again while another works (%s, %i retries)",
+  ([mishap, times]) =>
+    play(function* (world) {
+      const { bank } = world
+      bank.down.add("b")
+      bank.slow.set("a", 60_000)
+      const All = Batch.forEach(
+        "All",
+        ({ payload }) => payload,
+        ({ item, run }) => Effect.mapError(bank.pay(item, run), ({ _tag }) => _tag)
+      )
+        .journal(Schema.String)
+        .policy((item) => item.retry({ times, delay: 100 }))
+        .join(Join.any, done)
+      yield* mishaps[mishap](world, (options) => workersOf(Batch.implement({ All }), options), 30_000)
+      expect([(yield* batchAfter("10 minutes")).status, bank.timesOf("b").length]).toEqual(["done", times + 1])
+    })
+)
