@@ -88,7 +88,7 @@ export default {
     "vitepress",
     "vue"
   ],
-  ignoreBinaries: ["biome", "knip", "pg_dump", "vitest"],
+  ignoreBinaries: ["biome", "knip", "vitest"],
   ignoreIssues: {
     "examples/order-fulfilment/{selling,shipping}.ts": ["exports"]
   }
