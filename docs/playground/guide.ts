@@ -19,7 +19,7 @@ const endings: Readonly<Record<string, string>> = {
   start: `export const workflow = order
 export const input = "lamp"
 export const buttons = {
-  Approve: (id: string) => order.signal(id, "Approval", { by: "Ada" })
+  Approve: (id: string) => Order.signal(id, "Approval", { by: "Ada" })
 }`,
   rules: "export const workflow = order\nexport const input = 4000"
 }

@@ -227,8 +227,9 @@ describe("the playground's editor", () => {
     const source = exampleSource("Race")
     await replaceProgram(page, `${source.slice(0, source.indexOf("export const"))}Order.task("Quote", ({ to }) => to`)
     await page.keyboard.type(".")
-    await page.getByRole("option").first().waitFor()
-    expect(await page.getByRole("option").allTextContents()).toEqual(["Dropped", "Pay"])
+    const completions = page.locator("#editor").getByRole("option")
+    await completions.first().waitFor()
+    expect(await completions.allTextContents()).toEqual(["Dropped", "Pay"])
   })
 
   it("type errors are hidden while the code has a syntax error", async () => {
@@ -255,12 +256,94 @@ describe("running the user's code", () => {
     await replaceProgram(page, 'throw new RangeError("too far")')
     await waitForRun(page, "Failed")
     expect(await textOf("#output")).toBe("RangeError: too far\n")
+    expect(await textOf("#timeline")).toBe("The program has not started a run.")
+  })
+
+  const raceWithPay = (code: string) => exampleSource("Race").replace('yield* Effect.sleep("300 millis")', code)
+
+  it("a failure appears beside the status, with its fields", async () => {
+    const fail = "if (payload > 0) yield* Effect.die(new Nope({ id: 7 }))"
+    const nope = 'class Nope extends Schema.TaggedError<Nope>()("Nope", { id: Schema.Int }) {}\n'
+    await replaceProgram(page, raceWithPay(fail).replace("const quote", `${nope}const quote`))
+    await waitForRun(page, 'Failed: Nope {"id":7}')
+  })
+
+  it("after an endless loop in a handler, no picture shows the run as running, and the page says why", async () => {
+    await replaceProgram(page, raceWithPay("while (payload > 0) {}"))
+    await waitForRun(page, "Does it have an endless loop?")
+    expect(await textOf("#diagram")).toContain("Quote")
+    expect(await textOf("#diagram")).not.toContain("running")
+    expect(await page.locator("#diagram .current").count()).toBe(0)
+    expect(await textOf("#timeline")).toContain("the program stopped responding")
+  })
+
+  it("after an endless loop in the first state, the page gives that as the reason for the missing timeline", async () => {
+    await replaceProgram(page, exampleSource("Rule").replace('yield* Effect.sleep("300 millis")', "while (payload) {}"))
+    await page.locator("#diagram", { hasText: "Pack" }).waitFor()
+    await waitForRun(page, "Does it have an endless loop?")
+    expect(await textOf("#timeline")).toContain("the program stopped responding")
+  })
+
+  it("after Stop, the timeline shows the branches as interrupted", async () => {
+    await replaceProgram(page, exampleSource("Race").replace("quote(700, 800)", "quote(700, 800_000)"))
+    await page.locator("#timeline svg", { hasText: "in progress" }).waitFor()
+    await page.locator("#diagram .current").waitFor()
+    await click(page, "Stop")
+    expect(await textOf("#timeline")).toContain("interrupted")
+    expect(await textOf("#panels")).not.toMatch(/in progress|running/)
+  })
+
+  const raceInBackground = exampleSource("Race")
+    .replace("quote(700, 800)", "quote(700, 800_000)")
+    .replace("export const workflow", "const order")
+    .concat('\nEffect.runPromise(order.run(input))\nawait Effect.runPromise(Effect.sleep("300 millis"))\n')
+
+  it("a run that outlives the program's last line can still be stopped", async () => {
+    await replaceProgram(page, raceInBackground)
+    await page.locator("#run-status", { hasText: /^Running$/ }).waitFor()
+    await click(page, "Stop")
+    expect(await textOf("#timeline")).toContain("interrupted")
+    expect(await textOf("#timeline")).not.toContain("in progress")
+  })
+
+  it("a durable run that is blocked ends the program, with the reason beside the status", async () => {
+    const fail = 'if (action.startsWith("Charge")) throw new RangeError("no such card")'
+    await replaceProgram(page, exampleSource("Saga").replace("console.log(action)", fail))
+    await page.locator("#run-status", { hasText: /^Failed: .*blocked.*no such card/s }).waitFor()
+    expect(await textOf("#panels")).not.toMatch(/in progress|running/)
+  })
+
+  it("a parked run continues after the program's last line, as long as its journal is open", async () => {
+    await replaceProgram(
+      page,
+      `import { Workflow } from "sluice"
+      import * as MemoryJournal from "sluice/durable/memory"
+      import { open } from "sluice/promise"
+      import * as z from "zod"
+      class Nap extends Workflow.durable("Nap", { timeout: "7 days" })
+        .signal("Wake").state("Sleep", z.null(), ["Awake"]).exit("Awake").start("Sleep") {}
+      const nap = Nap.implement({ Sleep: Nap.wait("Sleep", { Wake: ({ to }) => to.Awake() }).after("3 days", ({ to }) => to.Awake()) })
+      const naps = await open(nap, { journal: MemoryJournal.layer })
+      const id = await naps.start(null)
+      await naps.wait(id, { until: "Sleep" })
+      setTimeout(() => naps.signal(id, { signal: "Wake" }), 3000)`
+    )
+    await page.locator("#timeline svg", { hasText: "Awake" }).waitFor()
+    await waitForRun(page, "Finished")
+    expect(await textOf("#timeline")).not.toMatch(/in progress|interrupted/)
+  })
+
+  it("an uncaught error stops the program's runs", async () => {
+    await replaceProgram(page, `${raceInBackground}throw new RangeError("too early")`)
+    await waitForRun(page, "Failed: RangeError: too early")
+    expect(await textOf("#timeline")).toContain("interrupted")
+    expect(await textOf("#timeline")).not.toContain("in progress")
   })
 
   it("code that logs in an endless loop is stopped, and the next program still runs", async () => {
     await replaceProgram(page, 'while (true) console.log("again")')
-    await waitForOutput("Does it have an endless loop?")
-    expect(await textOf("#run-status")).toBe("Stopped")
+    await page.locator("#output", { hasText: "again" }).waitFor()
+    await waitForRun(page, "Does it have an endless loop?")
     expect((await textOf("#output"))!.match(/again/g)).toHaveLength(500)
     await replaceProgram(page, 'console.log("still here")')
     await waitForOutput("still here")
@@ -313,6 +396,8 @@ describe("the guide's programs in the playground", () => {
     await page.locator("#run-status", { hasText: /Finished|Ended|Failed/ }).waitFor()
     expect(await textOf("#output")).toContain(outputs[basename(program.page)])
     expect(await page.locator("#diagram svg").count()).toBe(1)
+    expect(await page.locator("#timeline svg").count()).toBe(1)
+    expect(await textOf("#timeline")).not.toContain("in progress")
   })
 })
 
@@ -335,7 +420,7 @@ describe("saving and sharing a program", () => {
     expect([await textOf("#run-status"), await textOf("#output")]).toEqual(["Not started", ""])
   }
 
-  it("an edited example is still open after a reload, and Reset discards the saved edits", async () => {
+  it("an edited example is still open after a reload, and the original is after Reset", async () => {
     await click(page, "Rule")
     await replaceProgram(page, "// my draft")
     await page.reload()
@@ -345,10 +430,51 @@ describe("saving and sharing a program", () => {
     expect(await page.getByRole("textbox").textContent()).toContain("The compiler checks")
   })
 
+  const versions = (tab: Page) =>
+    tab.locator("select option:enabled").evaluateAll((all: Array<HTMLOptionElement>) => all.map(({ value }) => value))
+
+  it("Ctrl+Z takes back a Reset, and the menu of versions does so even after a reload", async () => {
+    await click(page, "Rule")
+    await replaceProgram(page, "// an hour of work")
+    await click(page, "Reset")
+    await page.keyboard.press("ControlOrMeta+z")
+    expect(await page.getByRole("textbox").textContent()).toBe("// an hour of work")
+    await click(page, "Reset")
+    await replaceProgram(page, "// something else")
+    await page.reload()
+    await page.getByRole("combobox").selectOption({ value: "// an hour of work" })
+    expect(await page.getByRole("textbox").textContent()).toBe("// an hour of work")
+    expect(await versions(page)).toContain("// something else")
+    await click(page, "Reset")
+  })
+
+  it("two tabs that edit one example each keep their program, and offer the other's", async () => {
+    await click(page, "Saga")
+    await replaceProgram(page, "// first tab")
+    const second = await page.context().newPage()
+    // Editing needs no compiler, which takes seconds to start.
+    await second.route("**/compiler.js", () => {})
+    await second.goto(page.url())
+    await replaceProgram(second, "// second tab")
+    expect(await versions(second)).toContain("// first tab")
+    await second.close()
+    await page.reload()
+    expect(await page.getByRole("textbox").textContent()).toBe("// first tab")
+    expect(await versions(page)).toContain("// second tab")
+  })
+
+  it("after Share, the address has the program, until the next edit", async () => {
+    const link = await share()
+    expect(page.url()).toBe(link)
+    await replaceProgram(page, "// later")
+    expect(page.url()).toBe(`${url}#example=saga`)
+  })
+
   it("a shared program does not run until Run is pressed, even after an edit, a reload or Reset", async () => {
     await page.context().grantPermissions(["clipboard-read", "clipboard-write"])
     const link = await share()
     expect(await page.evaluate(() => navigator.clipboard.readText())).toBe(link)
+    await click(page, "Race")
     await page.goto(link)
     await page.getByText("This program came from a link").waitFor()
     await expectNoRun()

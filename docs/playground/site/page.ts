@@ -1,9 +1,11 @@
 /** The page's entry point. After each edit, it checks the program, and runs it if it compiles and is trusted. */
+import { isolateHistory } from "@codemirror/commands"
 import { type Diagnostic, linter } from "@codemirror/lint"
 import { EditorState, type Text } from "@codemirror/state"
 import { EditorView } from "@codemirror/view"
+import { followManualColorScheme } from "./colorScheme.ts"
 import { byId, element } from "./dom.ts"
-import { loadDraft, saveDraft } from "./drafts.ts"
+import { keepVersion, loadDraft, loadVersions, saveDraft } from "./drafts.ts"
 import { editorExtensions } from "./editor.ts"
 import type { BuildInfo, Example, Problem } from "./protocol.ts"
 import { clearRun, startRun } from "./results.ts"
@@ -89,10 +91,24 @@ const showChecking = (): void => {
   if (progress.hidden) showStatus("busy", "Checking…")
 }
 
+const versionsMenu = element("select", { ariaLabel: "Other versions of this program", hidden: true })
+
+const showVersions = (): void => {
+  const others = loadVersions(currentExample!).filter((source) => source !== editor.state.doc.toString())
+  const options = others.map((source, index) =>
+    element("option", { value: source }, `Version ${others.length - index} (${source.length} characters)`)
+  )
+  versionsMenu.replaceChildren(element("option", { disabled: true, selected: true }, "Other versions"), ...options)
+  versionsMenu.hidden = others.length === 0
+}
+
 const onEdit = (source: string): void => {
   showChecking()
+  // After Share, the address has the program as it was then. A reload must open the edits instead.
+  if (location.hash !== currentExample!.fragment) history.replaceState(null, "", currentExample!.fragment)
   if (saveDraft(currentExample!, source)) showNotice()
   else showNotice("This browser cannot save your edits. To keep them, press Share.")
+  showVersions()
 }
 
 const extensions = [
@@ -125,15 +141,23 @@ const showHeader = (example: Example): void => {
   link.setAttribute("href", example.page === undefined ? manualUrl : `${manualUrl}${example.page}.html`)
 }
 
-const load = (state: EditorState): void => {
-  editor.setState(state)
+/** Clears what the page says about the previous program. */
+const restart = (): void => {
   showProblems([])
-  showNotice()
   showChecking()
   lastRun = undefined
   workers.then(({ runner }) => clearRun(runner), showFailure)
   // An unchanged example is known to compile, so it need not wait for the check. The first check takes seconds.
-  if (state.doc.toString() === currentExample!.source) run().catch(showFailure)
+  if (editor.state.doc.toString() === currentExample!.source) run().catch(showFailure)
+}
+
+/** Replaces the program as one edit, which Ctrl+Z takes back. The replaced program also stays among the versions. */
+const replaceProgram = (source: string): void => {
+  keepVersion(currentExample!)
+  const changes = { from: 0, to: editor.state.doc.length, insert: source }
+  editor.dispatch({ changes, selection: { anchor: 0 }, annotations: isolateHistory.of("full") })
+  editor.focus()
+  restart()
 }
 
 const open = (example: Example): void => {
@@ -142,10 +166,13 @@ const open = (example: Example): void => {
   history.replaceState(null, "", example.fragment)
   showHeader(example)
   byId("untrusted").hidden = trusted.has(example.fragment)
-  load(
+  editor.setState(
     editorStates.get(example.fragment) ?? EditorState.create({ doc: loadDraft(example) ?? example.source, extensions })
   )
-  if (editor.state.doc.toString() !== example.source) showNotice("This program has your edits. Reset discards them.")
+  restart()
+  showVersions()
+  if (editor.state.doc.toString() === example.source) showNotice()
+  else showNotice("This program has your edits. Reset brings back the original.")
 }
 
 const openFromUrl = (): void => {
@@ -162,6 +189,7 @@ const openFromUrl = (): void => {
 
 const share = async (): Promise<void> => {
   const { href } = new URL(fragmentOf(editor.state.doc.toString()), location.href)
+  history.replaceState(null, "", href)
   const link = element("a", { href }, "link to this program")
   try {
     await navigator.clipboard.writeText(href)
@@ -176,12 +204,12 @@ byId("run").onclick = () => {
   byId("untrusted").hidden = true
   run().catch(showFailure)
 }
-byId("reset").onclick = () => {
-  const { source } = currentExample!
-  saveDraft(currentExample!, source)
-  load(EditorState.create({ doc: source, extensions }))
-}
+byId("reset").onclick = () => replaceProgram(currentExample!.source)
+versionsMenu.onchange = () => replaceProgram(versionsMenu.value)
+byId("share").before(versionsMenu)
 byId("share").onclick = share
 addEventListener("hashchange", openFromUrl)
+addEventListener("storage", showVersions)
+followManualColorScheme()
 for (const example of examples) addTab(example)
 openFromUrl()

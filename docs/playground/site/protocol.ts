@@ -66,10 +66,15 @@ export type ToRunner =
   | { readonly _tag: "Run"; readonly code: string; readonly widthPixels: number }
   | { readonly _tag: "Press"; readonly label: string }
 
+export const showsOpenWork = (timelineSvg: string): boolean => timelineSvg.includes(">in progress<")
+
 export type FromRunner =
   | { readonly _tag: "Heartbeat" }
   | { readonly _tag: "Output"; readonly line: string }
   | { readonly _tag: "Buttons"; readonly labels: ReadonlyArray<string> }
-  | { readonly _tag: "Diagram" | "Timeline"; readonly svg: string }
+  /** A stopped worker cannot draw, so each picture comes with the one to show if the program is stopped. */
+  | { readonly _tag: "Diagram" | "Timeline"; readonly svg: string; readonly svgIfStopped: string | undefined }
   | { readonly _tag: "Status"; readonly text: string }
   | { readonly _tag: "Ended"; readonly text: string }
+  /** The page sends this in the name of a worker that it has stopped. */
+  | { readonly _tag: "Unresponsive"; readonly text: string }

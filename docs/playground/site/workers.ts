@@ -75,9 +75,8 @@ export class Runner {
     const tick = (): void => {
       if (++silentSeconds <= maxSilentSeconds) return
       this.stop()
-      const line = `The program was stopped after it did not respond for ${maxSilentSeconds} seconds. Does it have an endless loop?`
-      onMessage({ _tag: "Output", line })
-      onMessage({ _tag: "Ended", text: "Stopped" })
+      const text = `Stopped: the program did not respond for ${maxSilentSeconds} seconds. Does it have an endless loop?`
+      onMessage({ _tag: "Unresponsive", text })
     }
     worker.onmessage = ({ data }: MessageEvent<FromRunner>) => {
       silentSeconds = 0
