@@ -4,9 +4,13 @@
  * questions that test the search.
  */
 
-/** What readers search for, but the section does not say. The keys are headings of the manual. */
+/** What readers search for, but the section says too rarely to rank first. The keys are headings of the manual. */
 export const synonyms: Readonly<Record<string, string>> = {
   "# Changelog": "upgrade, upgrading, release notes",
+  "# Diagrams and timelines": "visualize",
+  "# Retries and timeouts": "retry, retry a failed step, try again",
+  "# Sagas: undo finished steps": "refund, refund a payment, refund a customer, roll back, undo",
+  "# What happens in a crash": "crash, crash recovery, survive a crash",
   "## Branches are fibers": "interrupt losing branches"
 }
 
@@ -61,6 +65,8 @@ const tokenize = (text: string, field?: string): Array<string> => {
 
 /** Prefers the pages that teach to those that list details. */
 const boostDocument = (id: string, term: string): number => {
+  // The changelog's steps mention every feature, but its introduction is what a reader who upgrades looks for.
+  if (/#(changelog|how-to-upgrade)$/.test(id)) return 1.7
   if (
     /\/(architecture|benchmarks|compile-time-checks|changelog|contributing|formats|rare-cases|releasing)\.html/i.test(
       id
@@ -68,7 +74,8 @@ const boostDocument = (id: string, term: string): number => {
   )
     return 0.2
   if (/\/examples\/|\/cano\.html|#next$/.test(id)) return 0.5
-  if (/\/docs\/(coming-from|guide|production)\//.test(id)) return 1.7
+  if (id.includes("/docs/guide/")) return 2
+  if (/\/docs\/(coming-from|production)\//.test(id)) return 1.7
   if (!id.includes("/reference/api/")) return 1
   const isMethod = /^(\.|_order_)/.test(term)
   return isMethod ? 2 : 0.6

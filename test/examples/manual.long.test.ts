@@ -9,6 +9,7 @@ import { AxeBuilder } from "@axe-core/playwright"
 import { type Browser, chromium, type Page } from "playwright-core"
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest"
 import { readGuidePrograms } from "../../docs/playground/guide.ts"
+import { apiPages } from "../../docs/site/apiPages.ts"
 import { allPages, chapters } from "../../docs/site/contents.ts"
 import { siteFileOf } from "../../docs/site/manual.ts"
 import { miniSearch } from "../../docs/site/search.ts"
@@ -32,7 +33,8 @@ const problems: Array<string> = []
 const startSite = async (): Promise<string> => {
   clone = realpathSync(mkdtempSync(join(tmpdir(), "sluice-manual-")))
   const filter = (path: string) => ![".cache", "dist", "node_modules"].includes(basename(path))
-  for (const path of [".ci", "docs", "examples", "LICENSE", "package.json", "README.md", "src", "tsconfig.json"])
+  const rootPages = globSync("*.md", { cwd: root })
+  for (const path of [".ci", "docs", "examples", "LICENSE", "package.json", "src", "tsconfig.json", ...rootPages])
     cpSync(join(root, path), join(clone, path), { recursive: true, filter })
   symlinkSync(join(root, "node_modules"), join(clone, "node_modules"), "dir")
   server = spawn("npm", ["run", "docs", "--", "--base", "/sub/path"], {
@@ -105,7 +107,8 @@ it("a Mermaid block is drawn as a diagram after following a link in the sidebar"
 it("the sidebar lists every page of the manual once", async () => {
   await openGuide()
   const links = await page.locator("aside a").evaluateAll((all) => all.map((link) => link.getAttribute("href")))
-  const pages = globSync("{docs,examples}/**/*.md", { cwd: clone, exclude: ["**/node_modules", "docs/site"] })
+  const written = globSync("{docs,examples}/**/*.md", { cwd: clone, exclude: ["**/node_modules", "docs/site"] })
+  const pages = [...written, ...apiPages.keys(), "CHANGELOG.md", "CONTRIBUTING.md"]
   const expected = pages.map((path) => `/sub/path/${path.replace("README", "index").replace(/\.md$/, ".html")}`)
   expect(links.sort()).toEqual(expected.sort())
 })
@@ -134,6 +137,29 @@ it("the navigation bar opens the playground, which runs its first example", asyn
   await page.getByRole("banner").getByRole("link", { name: "Playground" }).click()
   await waitForRun(page, "Ended at Shipped")
   expect(page.url()).toContain(`${url}playground/`)
+})
+
+it("the manual's dark mode carries into the playground", async () => {
+  const context = await browser.newContext({ baseURL: url, colorScheme: "light", viewport: laptop })
+  const tab = await context.newPage()
+  await tab.goto("")
+  await tab.locator(".VPNavBarAppearance [title^=Switch]").click()
+  await tab.getByRole("banner").getByRole("link", { name: "Playground" }).click()
+  await tab.getByRole("textbox").waitFor()
+  expect(await tab.evaluate(() => getComputedStyle(document.body).backgroundColor)).toBe("rgb(14, 17, 20)")
+  await context.close()
+})
+
+it("copying a terminal session takes its commands, without the prompts and the output", async () => {
+  await page.context().grantPermissions(["clipboard-read", "clipboard-write"])
+  await openGuide()
+  const session = page.locator(".language-console").first()
+  const lines = (await session.locator("code").textContent())!.split("\n")
+  const commands = lines.filter((line) => line.startsWith("$ ")).map((line) => line.slice(2))
+  expect(commands.length).toBeLessThan(lines.length)
+  await session.hover()
+  await session.locator(".copy").click()
+  expect((await page.evaluate(() => navigator.clipboard.readText())).trimEnd()).toBe(commands.join("\n"))
 })
 
 it("the server redirects a folder's address without a slash", async () => {
@@ -171,7 +197,9 @@ it("the landing page has the split beside its log, the README's installation, th
   const { version } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"))
   expect(await install.textContent()).toContain(`Sluice ${version} has the MIT licence`)
   const commands = await install.locator("pre").textContent()
-  expect(commands).toContain("npm install")
+  const firstProgram = await page.locator(".VPHero pre").first().textContent()
+  for (const [, name] of firstProgram!.matchAll(/from "(\w+)"/g))
+    expect(commands).toMatch(new RegExp(`npm install .*\\b${name}\\b`))
   expect(readFileSync(join(root, "README.md"), "utf8")).toContain(commands)
 })
 
@@ -311,8 +339,21 @@ describe("the built search index", () => {
   )
 
   it.each([
+    ["retry", /guide\/retries/],
+    ["how do I retry a failed step", /guide\/retries/],
+    ["refund", /guide\/(sagas|money)/],
+    ["refund a payment", /guide\/(sagas|money)/],
+    ["undo", /guide\/sagas/],
+    ["crash", /guide\/crashes/],
+    ["timer", /guide\/signals/],
+    ["child workflow", /guide\/child-workflows/]
+  ])("the first hit for a topic of the guide is on the page that teaches it (query: %s)", (query, pages) => {
+    expect(index.search(query)[0]!.id).toMatch(pages)
+  })
+
+  it.each([
     ["interrupt losing branches", "docs/guide/parallel.html#branches-are-fibers"],
-    ["changelog", "docs/upgrading.html#upgrading"]
+    ["changelog", "CHANGELOG.html#changelog"]
   ])("the first hit for a synonym is the section that it stands for (query: %s)", (query, section) => {
     expect(index.search(query)[0]!.id).toBe(`/sub/path/${section}`)
   })

@@ -7,7 +7,7 @@ export type Question = readonly [keywords: string, sentence: string, pages: RegE
 /** The search's options were tuned on these. */
 export const tuningQuestions: ReadonlyArray<Question> = [
   ["interrupt losing branches", "How do I interrupt the losing branches?", /#branches-are-fibers/],
-  ["changelog", "Where is the changelog?", /upgrading\.html/],
+  ["changelog", "Where is the changelog?", /CHANGELOG\.html/],
   ["exponential backoff", "How do I retry with exponential backoff?", /guide\/retries|policies|#retrypolicyoptions/],
   ["activity", "What is the equivalent of an activity?", /temporal|effect-workflow/],
   ["continue as new", "How do I continue as new?", /temporal/],

@@ -12,6 +12,18 @@ const underline = (html: string, message: string): string => {
 
 const addClass = (html: string, name: string): string => html.replace(/(?<=^<div class="[^"]*)"/, ` ${name}"`)
 
+/** Marks the prompts and the output of a terminal session, so that the copy button takes only the commands. */
+const markSession = (content: string, escapeHtml: (text: string) => string): string =>
+  content
+    .trimEnd()
+    .split(/^(\$ (?:.*\\\n)*.*\n?)/m)
+    .map((text, index) =>
+      index % 2 === 1
+        ? `<span class="vp-copy-ignore prompt">$ </span>${escapeHtml(text.slice(2))}`
+        : `<span class="vp-copy-ignore output">${escapeHtml(text)}</span>`
+    )
+    .join("")
+
 export const codeBlocks = ({ renderer: { rules }, utils }: MarkdownRenderer): void => {
   const renderCode = rules.fence!
   // The theme styles only fenced code, but a doc comment may have an indented block.
@@ -27,6 +39,8 @@ export const codeBlocks = ({ renderer: { rules }, utils }: MarkdownRenderer): vo
     if (info === "ts error") return addClass(underline(html, tokens[index + 1]?.content ?? ""), "wrong")
     if (content.startsWith("error TS")) return addClass(html, "message")
     if (info === "text auction") return addClass(html, "timeline")
+    if (info === "console")
+      return html.replace(/(?<=<code>).*(?=<\/code>)/s, () => markSession(content, utils.escapeHtml))
     if (!content.includes("█")) return html
     const columns = markTimelineColumns(content, utils.escapeHtml)
     return addClass(
