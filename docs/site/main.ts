@@ -2,7 +2,7 @@
  * `npm run docs`: builds the manual and the playground into `docs/site/dist`, and serves them unless `--build-only` is
  * given. `--base /sluice/` builds the site for that path.
  */
-import { cpSync, rmSync } from "node:fs"
+import { cpSync, globSync, rmSync } from "node:fs"
 import { join, posix } from "node:path"
 import { parseArgs } from "node:util"
 import { build } from "vitepress"
@@ -29,11 +29,9 @@ await build(import.meta.dirname, { base, outDir: folder })
 writeLlmsFiles(folder, base)
 
 // Mermaid comes with a bundle for browsers, so the build need not spend time on bundling it.
-for (const path of ["mermaid.esm.min.mjs", "chunks/mermaid.esm.min"])
-  cpSync(join(root, "node_modules/mermaid/dist", path), join(folder, "mermaid", path), {
-    recursive: true,
-    filter: (file) => !file.endsWith(".map")
-  })
+const mermaid = join(root, "node_modules/mermaid/dist")
+for (const path of globSync(["mermaid.esm.min.mjs", "chunks/*.mjs"], { cwd: mermaid }))
+  cpSync(join(mermaid, path), join(folder, "mermaid", path))
 
 console.log("Building the playground…")
 await buildPlayground(join(folder, "playground"), base)

@@ -273,11 +273,20 @@ it("the checklist has boxes to tick", async () => {
   expect(await page.locator("main").textContent()).not.toContain("[ ]")
 })
 
+it("on a phone, the search button has a name although it shows only an icon", async () => {
+  await page.setViewportSize(phone)
+  await openGuide()
+  expect(await page.getByRole("button", { name: "Search", exact: true }).count()).toBe(1)
+})
+
 it("on a phone, a wide diagram has a name and keeps its labels legible", async () => {
   await page.setViewportSize(phone)
   await page.goto("docs/guide/rules.html")
-  const diagram = page.getByRole("figure", { name: "Diagram: Order" }).locator("svg")
-  expect(await diagram.evaluate((svg: SVGSVGElement) => 16 * svg.getScreenCTM()!.a)).toBeGreaterThan(11.5)
+  const label = page.getByRole("figure", { name: "Diagram: Order" }).locator(".node text", { hasText: "Pack" })
+  const pixels = await label.evaluate(
+    (text: SVGTextElement) => Number.parseFloat(getComputedStyle(text).fontSize) * text.getScreenCTM()!.a
+  )
+  expect(pixels).toBeGreaterThan(11.5)
 })
 
 it.each(["light", "dark"] as const)(

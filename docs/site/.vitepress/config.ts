@@ -23,6 +23,17 @@ const singleSidebarButtons: Plugin = {
       : undefined
 }
 
+/**
+ * The theme's label for the search button leaves out the shortcut that the button shows, but voice control needs a name
+ * that matches the visible text. As a title, the label names the button only on a phone, where it has no text.
+ */
+const searchButtonNamedByText: Plugin = {
+  name: "search-button-named-by-text",
+  enforce: "pre",
+  transform: (code, id) =>
+    id.endsWith("/VPNavBarSearchButton.vue") ? code.replace(":aria-label=", ":title=") : undefined
+}
+
 export default defineConfig({
   title: "Sluice",
   description: JSON.parse(read("package.json")).description,
@@ -32,7 +43,7 @@ export default defineConfig({
     ["script", {}, restoreVariantScript]
   ],
   // The search index is one large chunk, which is loaded on the first search.
-  vite: { build: { chunkSizeWarningLimit: 2000 }, plugins: [singleSidebarButtons] },
+  vite: { build: { chunkSizeWarningLimit: 2000 }, plugins: [singleSidebarButtons, searchButtonNamedByText] },
   markdown: {
     anchor: { slugify },
     // Braces are ordinary text on GitHub.

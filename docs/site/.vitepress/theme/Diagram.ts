@@ -1,8 +1,8 @@
 import { useData, withBase } from "vitepress"
 import { defineComponent, h, onMounted, ref, watchEffect } from "vue"
 
-/** Mermaid's labels are 16 pixels high. A diagram scrolls rather than shrink them below 12. */
-const minScale = 0.75
+/** Mermaid's labels are 14 pixels high. A diagram scrolls rather than shrink them below 12. */
+const minScale = 12 / 14
 
 let diagramCount = 0
 
@@ -20,7 +20,11 @@ const render = async (source: string, isDark: boolean): Promise<Drawing> => {
     themeVariables: isDark ? { edgeLabelBackground: "#333" } : {}
   })
   const { svg } = await mermaid.render(`diagram-${diagramCount++}`, source)
-  return { svg, minWidthPixels: minScale * Number(/viewBox="\S+ \S+ (\S+)/.exec(svg)![1]) }
+  return {
+    // A screen reader would skip the labels inside an image.
+    svg: svg.replace('role="img"', 'role="graphics-document document"'),
+    minWidthPixels: minScale * Number(/viewBox="\S+ \S+ (\S+)/.exec(svg)![1])
+  }
 }
 
 /** Draws a Mermaid diagram, and draws it again when the colour scheme changes. Its properties are URI-encoded. */
