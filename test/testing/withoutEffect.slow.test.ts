@@ -40,7 +40,7 @@ describe("`Testing.crashes` with non-Effect callbacks", () => {
   )
 
   it("the error from `assertSurvives` suggests checking the `reset` callback if side effects carry over between runs", async () => {
-    const report = await toPromise(Testing.crashes(careless, 5, { effects: () => ledger }))
+    const report = await toPromise(Testing.crashes(careless, 5, { effects: () => ledger, reset: () => {} }))
     expect(() => Testing.assertSurvives(report)).toThrow("Does `reset` empty the ledger")
   })
 

@@ -7,7 +7,7 @@ import * as fc from "fast-check"
 import mermaid from "mermaid"
 import * as Diagram from "sluice/diagram"
 import type { Drawable } from "sluice/types"
-import { afterAll, beforeAll, describe, expect, it, vi } from "vitest"
+import { afterEach, beforeAll, describe, expect, it } from "vitest"
 import { adExchange } from "../../../examples/ad-exchange/handlers.ts"
 import { Flight } from "../../support/travel-booking/flight.ts"
 import { Hotel } from "../../support/travel-booking/hotel.ts"
@@ -17,17 +17,10 @@ import { awkward, drawable, graphOf, inherited } from "./arbitrary.ts"
 import { diamond, everything, Inner, middle, outer } from "./graphs.ts"
 
 beforeAll(() => {
-  // jsdom has no layout engine, so text sizes must be stubbed.
-  Object.assign(SVGElement.prototype, {
-    getBBox: () => ({ x: 0, y: 0, width: 80, height: 20 }),
-    getComputedTextLength: () => 80
-  })
-  // Because of the stubbed sizes, an edge may miss its node's border. Mermaid then encodes the whole node instead of a
-  // point, and its text may be outside the range of `btoa`.
-  vi.stubGlobal("btoa", (text: string) => Buffer.from(text).toString("base64"))
+  // Mermaid works without a canvas, but jsdom logs each request for one.
+  HTMLCanvasElement.prototype.getContext = () => null
   mermaid.initialize({ startOnLoad: false })
 })
-afterAll(() => vi.unstubAllGlobals())
 
 /** Renders a flowchart and returns its visible contents. Rejects if Mermaid cannot draw it. */
 const render = async (source: string) => {
@@ -39,7 +32,7 @@ const render = async (source: string) => {
     title: textsOf(".flowchartTitleText").join(""),
     nodes: textsOf("g.node").map(collapsed),
     groups: textsOf("g.cluster").map(collapsed),
-    edges: textsOf("path.flowchart-link").length
+    edges: textsOf(".flowchart-link").length
   }
 }
 
@@ -121,20 +114,22 @@ describe("flowcharts that exceed Mermaid's limits", () => {
   /** A chain has as many edges as nodes, counting the edge from its start marker. */
   const edges = (count: number) => Diagram.mermaid(chainOf(states(count)))
   const notes = (source: string) => source.match(/^%%.*$/gm)
+  afterEach(() => mermaid.initialize({ startOnLoad: false }))
 
-  it("a flowchart with more than 500 edges contains a comment that explains Mermaid's `maxEdges` limit", async () => {
-    const more = edges(501)
-    // Mermaid's message counts only the 500 edges that it accepted.
-    await expect(mermaid.parse(more)).rejects.toThrow("Edge limit exceeded. 500 edges found, but the limit is 500")
-    expect(notes(edges(500))).toBeNull()
-    expect(notes(more)).toEqual([
-      "%% 501 edges: Mermaid refuses more than 500, unless its page sets maxEdges (see initialize)"
-    ])
+  it("a flowchart with more than 5,000 edges contains a comment that explains Mermaid's `maxEdges` limit", async () => {
+    mermaid.initialize({ startOnLoad: false, maxTextSize: 1_000_000 })
+    const more = edges(5001)
+    await expect(mermaid.parse(more)).rejects.toThrow(/5,?000/)
+    await expect(mermaid.parse(edges(5000))).resolves.toBeTruthy()
+    expect(notes(edges(5000))).toEqual([expect.stringContaining("maxTextSize")])
+    expect(notes(more)).toContain(
+      "%% 5001 edges: Mermaid refuses more than 5000, unless its page sets maxEdges (see initialize)"
+    )
   })
 
   it("a flowchart longer than 50,000 characters contains a comment that explains Mermaid's `maxTextSize` limit", async () => {
     const long = Diagram.mermaid(chainOf(["First", "x".repeat(50_000)]))
-    expect((await render(long)).nodes).toEqual(["Maximum text size in diagram exceeded"])
+    await expect(render(long)).rejects.toThrow("over the limit of 50000")
     expect(notes(long)).toEqual([
       expect.stringMatching(
         /^%% 150\d\d\d characters: Mermaid refuses more than 50000, unless its page sets maxTextSize/
@@ -144,8 +139,7 @@ describe("flowcharts that exceed Mermaid's limits", () => {
 
   // An oversized flowchart contains a comment that warns about its size. That comment must parse too.
   it("Mermaid parses a flowchart that has too many edges once the `maxEdges` limit is raised", async () => {
-    mermaid.initialize({ startOnLoad: false, maxEdges: 501 })
-    await expect(mermaid.parse(edges(501))).resolves.toMatchObject({ diagramType: "flowchart-v2" })
-    mermaid.initialize({ startOnLoad: false })
+    mermaid.initialize({ startOnLoad: false, maxEdges: 5001, maxTextSize: 1_000_000 })
+    await expect(mermaid.parse(edges(5001))).resolves.toMatchObject({ diagramType: "flowchart-v2" })
   })
 })

@@ -53,11 +53,16 @@ it.live("a run that cannot pause does not encode its items' errors again for eac
   Effect.gen(function* () {
     class Unstorable extends Error {}
     const encodings = vi.spyOn(JSON, "stringify")
-    // The search for an error that would lose its class passes all the others first.
-    const errorOf = (item: number) => (item === 119 ? new Unstorable() : item % 2 === 0 ? new Down() : "refused")
-    yield* pause(120, errorOf, "done")
-    const count = encodings.mock.results.filter(({ value }) => value?.includes("refused")).length
-    expect(count).toBeGreaterThan(0)
-    expect(count).toBeLessThan(5 * 60)
+    const encodingsPerItem = Effect.fnUntraced(function* (count: number) {
+      encodings.mockClear()
+      // The search for an error that would lose its class passes all the others first.
+      const errorOf = (item: number) =>
+        item === count - 1 ? new Unstorable() : item % 2 === 0 ? new Down() : "refused"
+      yield* pause(count, errorOf, "done")
+      return encodings.mock.results.filter(({ value }) => value?.includes("refused")).length / (count / 2 - 1)
+    })
+    const few = yield* encodingsPerItem(12)
+    expect(few).toBeGreaterThan(0)
+    expect(yield* encodingsPerItem(120)).toBeLessThanOrEqual(few)
   })
 )
