@@ -84,6 +84,8 @@ describe.each([1000, 20_000])("with %i ms between the attempts", (delay) => {
         1
       ])
       expect(bank.timesOf("a").length).toBeLessThan(2)
+      const times = bank.timesOf("b")
+      expect(Math.min(...times.slice(1).map((at, n) => at - times[n]!))).toBeGreaterThanOrEqual(delay)
     })
   )
 
