@@ -49,6 +49,7 @@ const withoutCase = {
     "Workflow.now",
     "Workflow.outline.isIn",
     "Workflow.outline.isTransition",
+    "Workflow.signal store",
     "HandlerConstructors.wait",
     "Task.on",
     "SplitNeedingJoin.join",

@@ -23,7 +23,7 @@ const survived = async (options: Options) => {
 }
 
 it("`Testing.assertSurvives` passes if a failing step leaves a run waiting for an operator both with and without a crash", async () =>
-  expect(await survived({})).toEqual(["blocked", "charge", "ship"]))
+  expect(await survived({ onBlocked: () => undefined })).toEqual(["blocked", "charge", "ship"]))
 
 it("a crash test rolls back a run that times out while waiting for an operator after a failed step", async () =>
   expect(await survived({ timeout: "1 hour", onBlocked: () => undefined })).toEqual([

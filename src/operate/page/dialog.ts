@@ -3,10 +3,10 @@ import { type Content, type Html, html } from "./html.ts"
 import { drawFormId } from "./submitOnce.ts"
 
 interface DialogOptions {
-  readonly id?: string
-  readonly extraButton?: Html
+  readonly id?: string | undefined
+  readonly extraButton?: Html | undefined
   /** Where the form is sent. Default: the current page. */
-  readonly url?: string
+  readonly url?: string | undefined
 }
 
 /** The heading takes the focus, so that a long dialog opens at its top, and Enter confirms nothing by accident. */

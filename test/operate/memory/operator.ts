@@ -5,6 +5,7 @@ import { HttpRouter } from "effect/http"
 import * as Durable from "sluice/durable"
 import * as Page from "sluice/page"
 import { loadStoredGraphs } from "../../../src/operate/cli/storedGraphs.ts"
+import { confirmedRuns } from "../../support/dashboardDeletion.ts"
 import { runHere } from "../cli/project.ts"
 import { Batch, Doc, journalAt, tags } from "./documents.ts"
 
@@ -55,7 +56,8 @@ else {
 }
 if (target !== undefined) assert.match(await runs(`move --url ${target}`), /runs moved/)
 else {
-  const body = new URLSearchParams({ do: action, until: `${Date.now()}` })
+  const confirmation = await visit(`?workflow=Doc&since=2h&do=${action}`, "<form")
+  const body = new URLSearchParams({ do: action, runs: confirmedRuns(confirmation) })
   await visit("?workflow=Doc&since=2h", status === "done" ? "runs deleted" : "runs changed", { method: "POST", body })
 }
 await dispose()

@@ -17,8 +17,12 @@ export default {
     }
     await archives.signal("large", { signal: "Close" })
     const { payload: copies } = await archives.wait("large")
-    let events = 0
-    for await (const entry of archives.stream("large")) if ("payload" in entry && entry.payload === prose) events++
+    // The restart may have cut the first handler off, whose events are then discarded and emitted again.
+    const entries = await Array.fromAsync(archives.stream("large"))
+    const kept = new Set(entries.flatMap((entry) => (entry._tag === "Kept" ? [entry.group] : [])))
+    const events = entries.filter(
+      (entry) => "payload" in entry && entry.payload === prose && kept.has(entry.group)
+    ).length
     const lines = (await archives.get("large")).store.lines?.filter((line) => line === prose).length
     return Response.json({ copies, events, lines, runs: (await archives.list()).length })
   }

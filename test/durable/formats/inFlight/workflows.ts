@@ -343,11 +343,13 @@ const once = (name: string): Ported<SqlClient.SqlClient> => {
   const Work = D.task("Work", (c) => {
     const insertPayment = Effect.fnUntraced(function* (own: typeof c) {
       yield* (yield* SqlClient.SqlClient)`insert into payments values (${own.run.id})`
-      yield* own.store.update("total", (total) => total + 1)
       yield* request(own, "once")
       return own.to.Report()
     })
-    return Effect.tap(Durable.once(insertPayment)(c), () => request(c, "after once"))
+    return Durable.once(insertPayment)(c).pipe(
+      Effect.tap(() => c.store.update("total", (total) => total + 1)),
+      Effect.tap(() => request(c, "after once"))
+    )
   })
   return { definition: D, workers: Durable.layer(D.implement({ Work, ...rest })) }
 }
