@@ -186,8 +186,9 @@ export class WorkRecords {
   /** Makes the next write delete all records, because the state or the run ends with it. */
   clear(): void {
     for (const address of this.rows.keys()) this.changed.add(address)
-    this.byAddress.clear()
-    this.unreplayed.clear()
+    // This runs at every transition, and clearing even an empty collection allocates.
+    if (this.byAddress.size > 0) this.byAddress.clear()
+    if (this.unreplayed.size > 0) this.unreplayed.clear()
     this.hasUndoneWork = false
   }
 
