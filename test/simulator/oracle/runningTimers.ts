@@ -65,6 +65,9 @@ const isLate = (
   const excuse =
     (needsApproval(step) && "an approval may come first") ||
     (mayKeepRunsWaiting(world) && "the run may not be executing") ||
+    (run !== undefined &&
+      run.position.enteredAt > dueAt &&
+      "the transition was still waiting for an undo or a child") ||
     (endedWithin(run, decision.at, dueAt) && "the run had ended before the timer was due") ||
     (timedOutWithin(run, decision.at, dueAt) && "the run's timeout had blocked it")
   return world.cases.admit(cases, excuse) && world.now > dueAt + toleranceMillis

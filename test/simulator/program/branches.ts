@@ -244,7 +244,9 @@ export const branches = (state: State): Handler => {
   const join = program.function(step, function* (context) {
     const paid = paidParts(state, context)
     reportFailures(state, context, context.results)
-    if (program.counts(step, context)) program.business.timeouts.judgeJoin(context.run.id, step.id, paid)
+    // A refusal is a success for `until`, although it has paid nothing.
+    const isMet = step.join === "within" && step.until && conditions[step.until](successesOf(step, context.results))
+    if (program.counts(step, context) && !isMet) program.business.timeouts.judgeJoin(context.run.id, step.id, paid)
     if (step.slowJoin) {
       program.business.world.onMoment("join", step.id, program.process)
       yield { request: Effect.sleep(slowJoinMillis) }

@@ -101,6 +101,7 @@ export const withPolicies = (state: State, work: Handler): Handler => {
     handler = handler.after(timer(giveUpMillis), giveUpOf(state), { name: "giveUp" })
   const reminding = (part: string) =>
     program.function(step, function* (context) {
+      program.business.stops.onReminder(context.run.id)
       yield send(state, context, part)
       return context.stay()
     })

@@ -3,7 +3,7 @@ import { expect, it } from "vitest"
 import type { Life } from "../life/Life.ts"
 import { simulate } from "../play.ts"
 import { withStorages } from "../world/storages.ts"
-import { itHoldsWithoutLimits, itHoldsWithPayments } from "./holds.ts"
+import { itHolds, itHoldsWithoutLimits, itHoldsWithPayments } from "./holds.ts"
 
 itHoldsWithPayments({
   "a parent that is paused during a shutdown keeps the children that ended in time": {
@@ -143,5 +143,54 @@ itHoldsWithoutLimits({
     ],
     retriesAtEnd: true,
     grace: 0
+  }
+})
+
+itHolds({
+  "a cancelled run starts no call that a bulkhead has held back": {
+    steps: [
+      {
+        id: "S0",
+        kind: "forEach",
+        child: { steps: [{ guardedBy: "bulkhead", id: "S0a", child: { steps: [{ id: "S0az" }] } }] }
+      }
+    ],
+    lag: 40,
+    events: [{ act: "cancel", step: "S0a", nth: 2 }]
+  },
+  "a child whose reminder has begun finishes its final work": {
+    steps: [
+      {
+        id: "S1",
+        kind: "forEach",
+        child: { steps: [{ id: "S1a", undo: true, final: true, remind: true }] },
+        join: "within"
+      }
+    ],
+    work: 2000,
+    events: [{ act: "outage", down: 100000, step: "S1", on: "written", nth: 2 }]
+  },
+  "a child's refusal counts as a success for `until`": {
+    steps: [
+      { id: "S1", back: "S0", date: true },
+      {
+        id: "S2",
+        kind: "split",
+        child: { steps: [{ giveUp: "refuse", id: "S2a" }] },
+        join: "within",
+        until: "second",
+        mixed: true
+      }
+    ],
+    phases: 40000
+  },
+  "a phase's deadline waits for a child that is blocked in its final work": {
+    retriesAtEnd: true,
+    steps: [
+      { id: "S0", child: { steps: [{ id: "S0z", final: true }] }, giveUp: "next" },
+      { giveUp: "refuse", id: "S1", date: true }
+    ],
+    faults: [{ step: "S0z" }],
+    phases: 50000
   }
 })
