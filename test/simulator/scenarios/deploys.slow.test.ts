@@ -296,3 +296,12 @@ it("a run continues with its keys if a deploy changes how its unfinished `forEac
   expect(blocks).toEqual([])
   expect(violation).toBeUndefined()
 })
+
+itHolds({
+  "a deploy gives a join function's payment no compensation": {
+    steps: [{ id: "S0", kind: "forEach", undo: true, joinPays: true }, { id: "S2", kind: "wait" }, { id: "S3" }],
+    grace: 100,
+    faults: [{ step: "S3", times: 99 }],
+    events: [{ act: "deploy", of: "S3", step: "S3" }]
+  }
+})

@@ -123,3 +123,10 @@ itHoldsWithPayments({
     faults: [{ step: "S1a", times: 99 }]
   }
 })
+
+itHolds({
+  "a deadline ends a race whose losers are being refunded": {
+    steps: [{ giveUp: "refuse", id: "S0", undo: true, kind: "forEach", join: "any" }],
+    phases: 500
+  }
+})
