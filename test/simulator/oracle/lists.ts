@@ -32,7 +32,9 @@ export const judgeList = ({ bank, diary, world }: Business, release: Release, or
       const count = own.filter((line) => lines.includes(line)).length
       if (count > 1) world.violate("line of a repeated branch stays", id)
       const step = release.steps.find((step) => step.id === framesOf(id)[0]!.step)
-      if (step === undefined || !bank.refused.has(id)) continue
+      // A branch that was refused may have paid after an operator's retry.
+      if (step === undefined || !bank.refused.has(id) || (world.life.retriesAtEnd && bank.inForce(id).length > 0))
+        continue
       if (step.undo && count > 0) world.violate("line of an undone branch stays", id)
       if (!step.undo && count === 0) world.violate("line of a failed branch lost", id)
     }
