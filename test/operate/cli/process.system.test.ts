@@ -190,7 +190,7 @@ describe.concurrent("loading TypeScript modules", () => {
     expect(await run(project, "sluice", ["check", "travel-booking/trip.ts"], strip)).toEqual(
       failure(`'%/travel-booking/trip.ts' could not be loaded:
   TypeError: Unknown file extension ".ts" for %/travel-booking/trip.ts
-  Node ${process.version} does not run TypeScript: use 26 without --no-strip-types, or compile it first`)
+  Node ${process.version} does not run TypeScript: use Node 26 with type stripping on, or compile the module first`)
     )
   })
 })
