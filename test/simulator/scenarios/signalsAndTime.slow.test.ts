@@ -2,6 +2,10 @@
 import { itHolds, itHoldsWithPayments } from "./holds.ts"
 
 itHolds({
+  "a run stays blocked past its state's deadline if an undo has failed as well as a reminder": {
+    steps: [{ id: "S0", kind: "split", undo: true, join: "allSettled", remind: true, giveUp: "refuse" }],
+    faults: [{ step: "S0", refund: true, times: 99 }, { step: "S0" }, { step: "S0", by: "reminder" }]
+  },
   "the simulator does not judge the deadline of a run that a left-over signal has only just started": {
     steps: [{ id: "S0", child: { steps: [{ id: "S0a" }, { id: "S0b", child: { steps: [{ id: "S0ba" }] } }] } }],
     lag: 40,

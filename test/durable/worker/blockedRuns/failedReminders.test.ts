@@ -244,6 +244,19 @@ describe("a run that a reminder has blocked", () => {
     })
   )
 
+  it.live("names an undo that has failed meanwhile, and then waits for an operator", () =>
+    playApproval(function* () {
+      const desk = new Desk()
+      const split = Approval.split("Ask", { winner: () => Effect.delay(Effect.void, 1000), loser: () => Effect.never })
+        .journal({ winner: Schema.Void, loser: Schema.Void })
+        .undo({ loser: () => Effect.delay(Effect.fail("no refund"), "40 seconds") }, { grace: 0, retry: { times: 0 } })
+        .join(Join.any, ({ to }) => to.Approved())
+      yield* Effect.all([workerOf(desk.reminding(untyped<LooseHandler>(split).after(100_000, desk.expire))), start])
+      const reason = expect.stringMatching(/the mail is down.*CompensationFailed.*no refund/)
+      expect(yield* runAt(300)).toMatchObject({ status: "blocked", reason })
+    })
+  )
+
   it.live("takes a signal that a branch waits for, if it was sent in time", () =>
     playApproval(function* () {
       const desk = new Desk()
