@@ -35,6 +35,16 @@ it.each<[string, Life, number]>([
 })
 
 itHoldsWithoutLimits({
+  "a guard's second attempt keeps its number if a call to `work` cuts it off": {
+    steps: [{ id: "S0", guard: "again" }],
+    work: 2000,
+    orders: 3,
+    limit: 2,
+    faults: [
+      { step: "S0", times: 2 },
+      { step: "S0", how: "late" }
+    ]
+  },
   "a hedge's second attempt starts no item while the list is being written": {
     steps: [{ id: "S0", kind: "forEach", guard: "hedge" }],
     events: [

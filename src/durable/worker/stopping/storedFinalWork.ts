@@ -6,12 +6,16 @@ import type { LoadedRun } from "../../journal/Journal.ts"
 import { readLastFinalVisit } from "../../records/entries.ts"
 import { partNumbers } from "../../records/parts.ts"
 
-/** No write marks the entry into a run's first state, so there any sign of a start counts. */
+/**
+ * No write marks the entry into a run's first state, so there any sign of a start counts. A checkpoint is such a sign,
+ * unless its writer knew better. For example, a child may be unloaded just because its parent forbids it to start.
+ */
 export const hasPassedPointOfNoReturn = (run: LoadedRun): boolean => {
   const { notes, recoveries, visit } = run
   if (visit.seq > 0) return readLastFinalVisit(run) === visit.seq
   if (notes === undefined) return recoveries > 0
-  const { begun, limits } = parseCheckpoint(notes)
+  const { begun, isUnstarted, limits } = parseCheckpoint(notes)
+  if (isUnstarted && recoveries === 0) return false
   return begun > 0 || limits[startLayer] === undefined
 }
 

@@ -1,6 +1,6 @@
 /** A crash, a shutdown and a pause are one case: whichever of them comes between two attempts, it grants and costs none. */
 import { describe, expect, it } from "@effect/vitest"
-import { Effect, Schema, Struct } from "effect"
+import { Effect, Schedule, Schema, Struct } from "effect"
 import { Join, type Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import type { DurableOptions } from "sluice/types"
@@ -148,4 +148,21 @@ it.live.each((["crash", "shutdown"] as const).flatMap((mishap) => [0, 2].map((ti
       yield* mishaps[mishap](world, (options) => workersOf(Batch.implement({ All }), options), 30_000)
       expect([(yield* batchAfter("10 minutes")).status, bank.timesOf("b").length]).toEqual(["done", times + 1])
     })
+)
+
+it.live.each([
+  ["during its delay", 5000, [1, 2, 3]],
+  ["during its second attempt", 25_000, [1, 2, 2, 3]],
+  ["during its second delay", 35_000, [1, 2, 3]],
+  ["during its third attempt", 55_000, [1, 2, 3, 3]]
+] as const)("a guard that retries numbers its attempts without a gap after a shutdown %s", ([, millis, expected]) =>
+  play(function* (world) {
+    const attempts: Array<number> = []
+    const All = Batch.task("All", (context) => {
+      attempts.push(context.attempt)
+      return Effect.as(Effect.delay(Effect.fail("down"), context.attempt === 1 ? 0 : 10_000), done(context))
+    }).guard((work) => Effect.retry(work, { schedule: Schedule.spaced(20_000), times: 2 }))
+    yield* mishaps.shutdown(world, (options) => workersOf(Batch.implement({ All }), options), millis)
+    expect([(yield* batchAfter("10 minutes")).status, attempts]).toEqual(["blocked", expected])
+  })
 )

@@ -261,6 +261,44 @@ describe("a run with final work can still be stopped", () => {
     })
   )
 
+  describe("in a first state that was unloaded while a guard delayed its work", () => {
+    const delayedMail = (bank: Bank) =>
+      Mail.implement({
+        Send: Mail.task("Send", ({ run, to }) => Effect.as(bank.pay("mail", run), to.Sent())).guard((work) =>
+          Effect.delay(work, "10 seconds")
+        )
+      })
+
+    it.live("by a shutdown", () =>
+      playWith(Durable.client(Mail))(function* ({ bank }) {
+        const worker = boot(Durable.layer(delayedMail(bank), abruptly))
+        yield* Durable.start(Mail, undefined, { id: "m" })
+        yield* Effect.flatMap(worker, Effect.delay("5 seconds"))
+        yield* Effect.andThen(Durable.cancel(Mail, "m"), worker)
+        expect(yield* Effect.delay(Durable.get(Mail, "m"), "5 minutes")).toMatchObject({ status: "cancelled" })
+        expect(bank.statement).toEqual([])
+      })
+    )
+
+    it.live("because its parent was cancelled, and has no worker", () =>
+      playWith(Durable.client(Batch))(function* ({ bank }) {
+        const All = Batch.task(
+          "All",
+          Workflow.call(Mail, () => {}, { Sent: ({ to }) => to.Done() })
+        )
+        const children = Durable.layer(delayedMail(bank))
+        yield* boot(children)
+        const shutDown = yield* boot(
+          Layer.provide(Durable.layer(Batch.implement({ All }), abruptly), Durable.client(Mail))
+        )
+        yield* Durable.start(Batch, "Paid", { id: "b" })
+        yield* Effect.delay(Effect.andThen(shutDown, Durable.cancel(Batch, "b")), "5 seconds")
+        yield* Effect.sleep("5 minutes")
+        expect(bank.statement).toEqual([])
+      })
+    )
+  })
+
   it.live("in memory", () =>
     Effect.gen(function* () {
       const Server = Workflow.define("Server")
