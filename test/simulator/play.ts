@@ -196,7 +196,7 @@ export const simulate = async (life: Life, storages: Storages, { suffix }: PlayO
     judgeRates(business, network)
     for (const [workflow, timeoutMillis] of timeoutsOf(world))
       for (const run of yield* auditor.storedRuns(workflow)) {
-        if (!awaitsBlockedFinalWork(life, runs, run.id)) judgeDeadline(world, run, timeoutMillis)
+        if (!awaitsBlockedFinalWork(life, runs, run.id)) judgeDeadline(world, runs, run, timeoutMillis)
         judgeTimedOutChild(business, run)
       }
     if (!life.noJournal && life.faults?.some(({ by }) => by === "reminder"))
@@ -226,11 +226,12 @@ export const simulate = async (life: Life, storages: Storages, { suffix }: PlayO
       for (const report of yield* repeatAction("retry", (one) => whyBlocked(one) !== undefined))
         judgeRetried(world, report)
     yield* repeatAction("cancel", ({ run }) => !endedStatuses.has(run.status))
-    // A parent's cancellation waits for a child that is blocked in final work.
+    // A parent's cancellation waits for a child that is blocked in final work, or fails if its undos have a timeout.
     const cancelled = yield* repeatAction(
       "cancelChild",
       ({ children, run }) =>
-        !endedStatuses.has(run.status) && children.some((child) => isBlockedInFinalWork(life, child.run))
+        (run.status === "failed" || !endedStatuses.has(run.status)) &&
+        children.some((child) => isBlockedInFinalWork(life, child.run))
     )
     const wasEnded = new Set(cancelled.flatMap(({ run }) => (endedStatuses.has(run.status) ? run.id : [])))
     const owes = ({ run, toUndo }: Report) => run.status === "failed" && toUndo.length > 0

@@ -6,6 +6,7 @@ import { hasOutlastedTimeout, rollbackOf } from "../../../src/durable/journal/ru
 import { failsCall } from "../../../src/durable/records/timedOutChildren.ts"
 import { giveUpMillis, overallMillis } from "../program/timeLimits.ts"
 import { endedStatuses } from "../world/Network.ts"
+import type { StoredRun, StoredRuns } from "../world/StoredRuns.ts"
 import type { World } from "../world/World.ts"
 import { hasOwnTimeout, mayHaveFinalWork, stepAt } from "./finalWork.ts"
 
@@ -21,7 +22,12 @@ const hasOnlyJustBegun = ({ now }: World, { startedAt, visit }: LoadedRun): bool
   visit.seq === 0 && now < startedAt + 1000
 
 /** The timeout blocks a run in final work, or in a wait that may be longer than the timeout. */
-const mayBlockAtTimeout = ({ life }: World, run: LoadedRun, timeoutMillis: number): boolean => {
+const mayBlockAtTimeout = (
+  { life }: World,
+  run: LoadedRun,
+  stored: StoredRun | undefined,
+  timeoutMillis: number
+): boolean => {
   const { place } = run.visit
   const step = stepAt(life, place)
   if (!hasOutlastedTimeout(run) || step === undefined) return false
@@ -31,10 +37,10 @@ const mayBlockAtTimeout = ({ life }: World, run: LoadedRun, timeoutMillis: numbe
     (step.remind && timeoutMillis <= 6000)
   const isDelayed = parseCheckpoint(run.notes).limits[startLayer] !== undefined
   const mayWaitLong = Boolean(hasLongTimer || step.deadline || isDelayed)
-  return mayHaveFinalWork(life, place) || (mayWaitLong && (run.caller !== undefined || !hasOwnTimeout(life)))
+  return mayHaveFinalWork(life, place) || (mayWaitLong && (run.caller !== undefined || !hasOwnTimeout(life, stored)))
 }
 
-export const judgeDeadline = (world: World, run: LoadedRun, timeoutMillis: number): void => {
+export const judgeDeadline = (world: World, runs: StoredRuns, run: LoadedRun, timeoutMillis: number): void => {
   const { deadline, id, startedAt, status } = run
   if (deadline === undefined || (Math.round(deadline - startedAt) < timeoutMillis && !hasOnlyJustBegun(world, run)))
     world.violate("a run lacks its whole timeout", `${id} has from ${startedAt} to ${deadline}`)
@@ -42,7 +48,7 @@ export const judgeDeadline = (world: World, run: LoadedRun, timeoutMillis: numbe
     world.now > deadline + maxDelayMillis &&
     !endedStatuses.has(status) &&
     !mayStayOpen(run) &&
-    !mayBlockAtTimeout(world, run, timeoutMillis)
+    !mayBlockAtTimeout(world, run, runs.get(run.key), timeoutMillis)
   )
     world.violate("open after its deadline", `${id} is ${status}`)
 }

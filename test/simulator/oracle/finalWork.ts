@@ -35,8 +35,9 @@ export const mayHaveFinalWork = (life: Life, place: string | undefined): boolean
 export const isBlockedInFinalWork = (life: Life, { state, status }: Report["run"]): boolean =>
   status === "blocked" && mayHaveFinalWork(life, state)
 
-/** Runs with `localStart` get their timeout from `start`, and the others from the definition. */
-export const hasOwnTimeout = ({ localStart, noJournal }: Life): boolean => Boolean(noJournal || localStart)
+/** Runs with `localStart` get their first timeout from `start`, and the others from the definition. */
+export const hasOwnTimeout = ({ localStart, noJournal }: Life, run?: StoredRun): boolean =>
+  Boolean(noJournal || localStart) && !run?.hasRenewedTimeout
 
 /**
  * Returns when the run began the final work that it may be doing, or `Infinity`. Only an earlier stop should have

@@ -147,6 +147,42 @@ itHoldsWithoutLimits({
 })
 
 itHolds({
+  "a child that reaches a final state after its parent's timeout is cancelled before that work": {
+    slots: 1,
+    orders: 2,
+    steps: [
+      {
+        id: "S0",
+        child: {
+          steps: [
+            { id: "S0a", undo: true },
+            { id: "S0z", final: true }
+          ]
+        },
+        timeout: "date",
+        catch: "next"
+      }
+    ],
+    faults: [{ step: "S0a", how: "slow" }],
+    events: [{ step: "S0a", act: "kill", down: 100000 }]
+  },
+  "a grandchild that is stopped before its first, final state does not begin that work when it is loaded again": {
+    steps: [
+      {
+        id: "S0",
+        kind: "forEach",
+        child: { steps: [{ id: "S0a", child: { steps: [{ id: "S0aa", retry: "long", final: true }] } }] },
+        join: "within"
+      }
+    ],
+    faults: [{ step: "S0aa", times: 99 }],
+    events: [{ act: "overload", down: 20000, step: "", on: "write" }]
+  },
+  "a child that is blocked in final work can be cancelled after its parent's rollback has timed out": {
+    undoTimeout: true,
+    steps: [{ id: "S0", child: { steps: [{ id: "S0z", final: true }] } }],
+    faults: [{ step: "S0" }]
+  },
   "a cancelled run starts no call that a bulkhead has held back": {
     steps: [
       {

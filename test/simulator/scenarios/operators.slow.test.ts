@@ -2,6 +2,27 @@
 import { itHolds, itHoldsWithoutLimits, itHoldsWithPayments } from "./holds.ts"
 
 itHolds({
+  "a retry after the deadline replaces the timeout of `start`, so a longer delay blocks the run": {
+    steps: [
+      { id: "S1", kind: "forEach", final: true, journal: true },
+      { id: "S2", date: true }
+    ],
+    localStart: true,
+    runTimeout: 3000,
+    events: [{ act: "slowAnswer", down: 20000, step: "S1" }],
+    retriesAtEnd: true
+  },
+  "a retry after the deadline replaces the timeout of `start`, even if a failure had blocked the run": {
+    steps: [
+      { id: "S0" },
+      { giveUp: "next", id: "S2", child: { steps: [{ id: "S2a", child: { steps: [{ id: "S2ab", kind: "poll" }] } }] } }
+    ],
+    localStart: true,
+    runTimeout: 3000,
+    faults: [{ step: "S0" }],
+    events: [{ act: "deploy", change: "final", of: "S0", step: "S0" }],
+    retriesAtEnd: true
+  },
   "a terminated parent frees its slot while its child's request is still under way": {
     steps: [{ id: "S0", child: { steps: [{ id: "S0a", undo: true }] } }],
     orders: 3,

@@ -5,6 +5,7 @@
 
 import { parseCheckpoint, startLayer } from "../../../src/durable/journal/checkpointData.ts"
 import type { Change, LoadedRun, Message, NewRun } from "../../../src/durable/journal/Journal.ts"
+import { runEntries } from "../../../src/durable/journal/runEntries.ts"
 import { endedStatuses, type Network } from "./Network.ts"
 import type { Process, World } from "./World.ts"
 
@@ -59,6 +60,8 @@ export interface StoredRun {
   hasFinalSteps?: boolean | undefined
   status: string
   deadline: number | undefined
+  /** Whether a retry after its deadline has replaced the timeout that `start` gave the run with the definition's. */
+  hasRenewedTimeout?: true
   /** When the run entered its current state. */
   enteredAt: number
   /** When the run was last continued after it had ended. Earlier stops no longer apply. */
@@ -137,7 +140,7 @@ export class StoredRuns {
   }
 
   private apply(
-    { deadline, isFinal, next, parts = [], run: key, standing, taken = [] }: Change,
+    { cells = {}, deadline, isFinal, next, parts = [], run: key, standing, taken = [] }: Change,
     by: Process | undefined
   ): void {
     const { now } = this.world
@@ -145,6 +148,8 @@ export class StoredRuns {
     if (run === undefined) return
     this.remove(key, taken)
     run.isWritten = true
+    const isUnblocked = run.status === "blocked" && /running|waiting|queued/.test(standing?.status ?? "")
+    if (isUnblocked && now >= (run.deadline ?? Infinity)) run.hasRenewedTimeout = true
     if (deadline !== undefined) run.deadline = deadline ?? undefined
     run.dueAt = standing?.wakeAt ?? run.dueAt
     run.hasFinalSteps ||= isFinal && standing?.status !== "blocked"
@@ -156,7 +161,9 @@ export class StoredRuns {
       const { at: enteredAt, place } = next
       run.position = { place, previous: run.position, delayedUntil, isPastReturn: false, enteredAt }
     }
-    if (isFinal && standing?.status !== "blocked") run.position = { ...run.position, isPastReturn: true }
+    // A child that must wait for its parent's overdue timer moves to a final state without entering it for good.
+    const isEntering = next === undefined || runEntries.finalVisit.name in cells
+    if (isFinal && isEntering && standing?.status !== "blocked") run.position = { ...run.position, isPastReturn: true }
     if (standing === undefined || standing.status === run.status) return
     if (endedStatuses.has(run.status) && /running|waiting|queued/.test(standing.status)) run.reopenedAt = now
     run.status = standing.status
