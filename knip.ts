@@ -32,7 +32,7 @@ export default {
         "examples/plain-orders/shop.ts",
         "test/examples/supportServer.ts",
         "bench/*.ts",
-        "bench/drivenMachines/process.ts",
+        "bench/{drivenMachines,survey}/process.ts",
         "docs/playground/examples/*.ts",
         "docs/site/.vitepress/{config,theme/index}.ts",
         "docs/playground/site/{compiler,page,runner}.ts",

@@ -8,6 +8,7 @@ import { join } from "node:path"
 const benchmarks: Readonly<Record<string, string>> = {
   speed: "in-memory steps, joins, requests and machines",
   release: "timers and the store, beside another build",
+  survey: "every feature, in every journal, through every interface",
   durable: "durable runs, beside hand-written code and other engines",
   cluster: "processes that share PostgreSQL",
   growth: "costs as data accumulates",
