@@ -4,6 +4,7 @@
  */
 import { Function, Predicate, Record, Result } from "effect"
 import { isDate } from "../base/realms.ts"
+import { tryOr } from "../base/tryOr.ts"
 
 /** Explains why a value cannot be stored faithfully. `path` leads to the offending property. */
 export interface DataLoss {
@@ -96,10 +97,13 @@ export const extractData = (value: Properties): Properties | undefined => {
 /** Serializes a value and parses it again. A bigint becomes a string of digits. */
 export const jsonRoundTrip = (value: unknown): Result.Result<unknown, DataLoss> =>
   Result.try({
+    // A replacer makes `JSON.stringify` several times slower, so only a value that it rejects gets one.
     try: () =>
-      JSON.parse(JSON.stringify(value, (_, child) => (typeof child === "bigint" ? String(child) : child)) ?? "null"),
+      JSON.parse(tryOr(() => JSON.stringify(value), undefined) ?? JSON.stringify(value, bigintToString) ?? "null"),
     catch: (error) => explainSerializationError(value, error)
   })
+
+const bigintToString = (_key: string, value: unknown): unknown => (typeof value === "bigint" ? String(value) : value)
 
 /** Explains an exception thrown while serializing a value, and points to the circular reference if there is one. */
 export const explainSerializationError = (value: unknown, error: unknown): DataLoss => {
