@@ -50,9 +50,20 @@ export interface ListRow {
   readonly isStream?: boolean | undefined
 }
 
+/**
+ * An id that is its own name, and whose `index` is its position in the row, is stored alone: `17` instead of
+ * `["17", 0, 17]`. In the long form, `true` stands for a `givenName` that equals `name`.
+ */
+type ItemJson = string | number | readonly [name: string, index: number, data: ValueData, givenName?: string | true]
+
 interface RowJson extends Omit<ListRow, "entries">, Partial<Omit<StoredValue, "data">> {
-  /** `true` stands for a `givenName` that equals `name`. */
-  readonly items: ReadonlyArray<readonly [name: string, index: number, data: ValueData, givenName?: string | true]>
+  readonly items: ReadonlyArray<ItemJson>
+}
+
+const writeItem = ({ givenName, index, name, value: { data } }: ListEntry, position: number): ItemJson => {
+  if (givenName !== undefined) return [name, index, data, givenName === name || givenName]
+  const isId = typeof data === "string" || typeof data === "number"
+  return isId && index === position && name === String(data) ? data : [name, index, data]
 }
 
 export const writeListRow = ({ entries, isComplete, isStream, usesStore }: ListRow): string =>
@@ -62,19 +73,15 @@ export const writeListRow = ({ entries, isComplete, isStream, usesStore }: ListR
     usesStore: usesStore || undefined,
     isStream: isStream || undefined,
     shared: entries[0]?.value.shared,
-    items: entries.map(({ givenName, index, name, value: { data } }) =>
-      givenName === undefined ? [name, index, data] : [name, index, data, givenName === name || givenName]
-    )
+    items: entries.map(writeItem)
   })
 
-export const readListRow = ({ value }: Part): ListRow => {
+export const readListRow = ({ value }: Pick<Part, "value">): ListRow => {
   const { items, shared, version, ...flags }: RowJson = parseStored(value)
-  const entries = items.map(([name, index, data, givenName]) => ({
-    name,
-    index,
-    givenName: givenName === true ? name : givenName,
-    value: { data, shared, version: version! }
-  }))
+  const entries = items.map((item, position): ListEntry => {
+    const [name, index, data, givenName] = typeof item === "object" ? item : ([String(item), position, item] as const)
+    return { name, index, givenName: givenName === true ? name : givenName, value: { data, shared, version: version! } }
+  })
   return { ...flags, entries }
 }
 
