@@ -11,10 +11,11 @@ import { PgClient } from "@effect/sql-pg"
 import { Effect, Redacted } from "effect"
 import { startPooler } from "../pooler.ts"
 import { type Server, startServer } from "../server.ts"
-import { check, type Findings } from "./check.ts"
+import type { Findings } from "./check.ts"
+import { evictionTriggers } from "./evictions.ts"
 import { filesOf, type Share } from "./orders.ts"
 import { nameOf } from "./storage.ts"
-import { killAll, type Program, type Programs, random, start } from "./torture.ts"
+import { checkAndKeepDiary, killAll, type Program, type Programs, random, start } from "./torture.ts"
 
 /** The disruptions, called strikes, that a process can suffer. */
 const strikes = ["killed", "stopped", "frozen", "cut off", "without server", "locked out"] as const
@@ -25,7 +26,7 @@ type Strike = (typeof strikes)[number]
 export const size = 4
 
 /** The minimum size of a finished parcel's ledger entries. */
-const minBytesPerParcel = 1000
+const minBytesPerParcel = 1250
 
 /**
  * A lease, in milliseconds, that is short enough for processes to lose their runs often. On a busy machine, that can
@@ -75,6 +76,8 @@ const deliver = async (
 ): Promise<Report> => {
   const folder = mkdtempSync(join(tmpdir(), "sluice-torture-"))
   await executeSql(server.url, `create database ${database}`)
+  const directUrl = server.url.replace(/postgres$/, database)
+  for (const statement of evictionTriggers) await executeSql(directUrl, statement)
   // Freezing a process must not use up a timeout, because that time does count.
   const paymentTimeout = 2 * lease + 2000
   const shared = { url: url.replace(/postgres$/, database), isPooled, lease, paymentTimeout, of: size }
@@ -116,7 +119,7 @@ const deliver = async (
     for (const { cutOff } of started) cutOff()
     const seconds = paymentTimeout / 1000 + 1
     const locking = `do $$ begin lock table sluice.sluice_part; perform pg_sleep(${seconds}); end $$`
-    return executeSql(server.url.replace(/postgres$/, database), locking)
+    return executeSql(directUrl, locking)
   }
 
   const strike = async (one: Program & { readonly name: string }, how: Strike): Promise<void> => {
@@ -181,12 +184,10 @@ const deliver = async (
   signal?.addEventListener("abort", end)
   try {
     const last = await Promise.all(Array.from({ length: size }, (_, first) => torment(first)))
-    // This shutdown is not recorded in the ledger, because the remaining processes have had time to notice every
-    // strike.
     for (const { kill } of last) kill("SIGINT")
     await Promise.all(last.map(({ ended }) => ended))
     const share = { ...shared, first: 0, isWorker: false }
-    return { ...(await Effect.runPromise(check(folder, parcels, share))), strikes: counts }
+    return { ...(await checkAndKeepDiary(folder, parcels, share)), strikes: counts }
   } finally {
     signal?.removeEventListener("abort", end)
     await end()

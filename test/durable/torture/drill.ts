@@ -11,10 +11,11 @@ import { Effect, Redacted } from "effect"
 import { executeSync } from "../../support/children.ts"
 import { startAddress } from "../address.ts"
 import { startServer } from "../server.ts"
-import { check, type Fault } from "./check.ts"
+import type { Fault } from "./check.ts"
 import { shortLease as lease, type Report, size } from "./cluster.ts"
+import { evictionTriggers } from "./evictions.ts"
 import { filesOf } from "./orders.ts"
-import { killAll, start } from "./torture.ts"
+import { checkAndKeepDiary, killAll, start } from "./torture.ts"
 
 /** How long connections are cut, in milliseconds, and how often. */
 const cutting = { time: 60_000, every: 100 }
@@ -37,6 +38,13 @@ export async function* drill(
   const { ledger } = filesOf(folder)
   let server = await startServer()
   const servers = [server]
+  const ask = <Row extends object>(statement: string) =>
+    Effect.runPromise(
+      PgClient.PgClient.use((sql) => sql.unsafe<Row>(statement)).pipe(
+        Effect.provide(PgClient.layer({ url: Redacted.make(server.url) }))
+      )
+    )
+  for (const statement of evictionTriggers) await ask(statement)
   const address = await startAddress(server.url)
   const share = { url: address.url, lease, of: size }
   const begun = Array.from({ length: size }, (_, life) => {
@@ -46,12 +54,6 @@ export async function* drill(
   const cutOff = () => {
     for (const one of begun) one.cutOff()
   }
-  const ask = <Row extends object>(statement: string) =>
-    Effect.runPromise(
-      PgClient.PgClient.use((sql) => sql.unsafe<Row>(statement)).pipe(
-        Effect.provide(PgClient.layer({ url: Redacted.make(server.url) }))
-      )
-    )
   /** Limits the size of the files that the server's processes can write. */
   const limit = async (bytes: string) => {
     const [postmaster] = await ask<{ pid: string }>(
@@ -150,7 +152,7 @@ export async function* drill(
     await Promise.all(begun.map(({ says }) => says("delivered")))
     for (const { kill } of begun) kill("SIGINT")
     await Promise.all(begun.map(({ ended }) => ended))
-    const found = await Effect.runPromise(check(folder, parcels, { ...share, first: 0, isWorker: false }))
+    const found = await checkAndKeepDiary(folder, parcels, { ...share, first: 0, isWorker: false })
     yield { ...found, faults: [...found.faults, ...late], strikes }
   } finally {
     await killAll(begun)

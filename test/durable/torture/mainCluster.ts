@@ -5,8 +5,7 @@
  * - `--from <commit>` starts with processes from that commit, and stops them all before the new ones start.
  * - `--pooler` connects through PgBouncer.
  * - `--async` uses async functions as handlers.
- * - `--lease` is in milliseconds. Raise it on a busy machine, because the check tolerates repeated work only after a
- *   deliberate disruption.
+ * - `--lease` is in milliseconds. The shorter it is, the more often a busy process loses its runs without a strike.
  * - `--drill` prints how soon throughput recovers, and fails if that takes more than two leases.
  */
 import { parseArgs } from "node:util"

@@ -49,4 +49,8 @@ export interface Share {
 }
 
 /** The files of a program. */
-export const filesOf = (folder: string) => ({ filename: join(folder, "runs.db"), ledger: join(folder, "ledger") })
+export const filesOf = (folder: string) => ({
+  filename: join(folder, "runs.db"),
+  ledger: join(folder, "ledger"),
+  diary: join(folder, "diary")
+})

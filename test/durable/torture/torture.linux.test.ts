@@ -31,8 +31,7 @@ it("all runs finish correctly even though their process is killed repeatedly", a
 long.it(
   "other processes on the same PostgreSQL server finish the runs of a process that is killed, stopped, frozen or disconnected",
   async ({ signal }) => {
-    // The check tolerates repeated work only after a deliberate disruption, so the lease must not expire merely because
-    // the machine is busy.
+    // With a shorter lease, the processes on a busy machine would mostly take runs from each other.
     const reports = tortureCluster(program, 0, parcels, 2, { lease: 3000, signal })
     for await (const { faults } of reports) expect(faults).toEqual([])
   }

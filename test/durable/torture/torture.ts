@@ -3,7 +3,7 @@
  * moments of the kills are random, and so are the responses that the runs receive.
  */
 import { spawn } from "node:child_process"
-import { mkdtempSync, rmSync, symlinkSync } from "node:fs"
+import { copyFileSync, mkdtempSync, rmSync, symlinkSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
@@ -13,7 +13,7 @@ import { hasEnded, limited } from "../../support/children.ts"
 import { extract } from "../../support/commits.ts"
 import { check, type Findings } from "./check.ts"
 import { fileLedger } from "./ledger.ts"
-import { boundaries, filesOf, type Orders } from "./orders.ts"
+import { boundaries, filesOf, type Orders, type Share } from "./orders.ts"
 
 /** A running worker process. */
 export interface Program {
@@ -54,10 +54,11 @@ export const bundle = async (commit?: string): Promise<{ readonly program: strin
 export const start = (file: string, orders: Orders, version = 1): Program => {
   const env = { ...process.env, TORTURE_VERSION: String(version) }
   const child = spawn(process.execPath, [file, JSON.stringify(orders)], { env })
-  const ledger = fileLedger(filesOf(orders.folder).ledger, orders.life)
+  const ledger = fileLedger(orders.folder, orders.life)
   let output = ""
   const read = (chunk: Buffer) => {
     output += chunk.toString()
+    for (const line of chunk.toString().trimEnd().split("\n")) ledger.diary(`says ${line}`)
   }
   child.stdout.on("data", read)
   child.stderr.on("data", read)
@@ -105,6 +106,15 @@ export const start = (file: string, orders: Orders, version = 1): Program => {
 export const killAll = async (programs: ReadonlyArray<Program>): Promise<void> => {
   for (const { kill } of programs) kill("SIGKILL")
   await Promise.allSettled(programs.map(({ ended }) => ended))
+}
+
+/** Checks a round's folder. If there is a fault, the diary is copied to a file that outlives the folder. */
+export const checkAndKeepDiary = async (folder: string, parcels: number, share?: Share): Promise<Findings> => {
+  const findings = await Effect.runPromise(check(folder, parcels, share))
+  if (findings.faults.length === 0) return findings
+  const copy = `${folder}.diary`
+  copyFileSync(filesOf(folder).diary, copy)
+  return { ...findings, faults: findings.faults.map(({ kind, what }) => ({ kind, what: `${what} (see ${copy})` })) }
 }
 
 export const random = (below: number) => Math.floor(Math.random() * below)
@@ -159,7 +169,7 @@ const deliver = async (
       if (isDone) break
       kills[isAnyMoment ? "any moment" : at]++
     }
-    return { ...(await Effect.runPromise(check(folder, parcels))), kills }
+    return { ...(await checkAndKeepDiary(folder, parcels)), kills }
   } finally {
     rmSync(folder, { recursive: true })
   }
