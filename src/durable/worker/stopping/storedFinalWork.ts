@@ -3,6 +3,7 @@ import type { Machine } from "../../../core/engine/visit/Visit.ts"
 import { readListRow } from "../../encoding/listRows.ts"
 import { parseCheckpoint, startLayer } from "../../journal/checkpointData.ts"
 import type { LoadedRun } from "../../journal/Journal.ts"
+import { hasCrashed } from "../../records/crashes.ts"
 import { readLastFinalVisit } from "../../records/entries.ts"
 import { partNumbers } from "../../records/parts.ts"
 
@@ -11,11 +12,11 @@ import { partNumbers } from "../../records/parts.ts"
  * unless its writer knew better. For example, a child may be unloaded just because its parent forbids it to start.
  */
 export const hasPassedPointOfNoReturn = (run: LoadedRun): boolean => {
-  const { notes, recoveries, visit } = run
+  const { notes, visit } = run
   if (visit.seq > 0) return readLastFinalVisit(run) === visit.seq
-  if (notes === undefined) return recoveries > 0
+  if (notes === undefined) return hasCrashed(run)
   const { begun, isUnstarted, limits } = parseCheckpoint(notes)
-  if (isUnstarted && recoveries === 0) return false
+  if (isUnstarted && !hasCrashed(run)) return false
   return begun > 0 || limits[startLayer] === undefined
 }
 

@@ -261,6 +261,24 @@ describe("a run with final work can still be stopped", () => {
     })
   )
 
+  it.live("but not in a first state whose work a crash has cut off, even if a retry has reset the crash count", () =>
+    playWith(Durable.client(Mail))(function* ({ bank, memory }) {
+      bank.slow.set("mail", 20_000)
+      const mail = Mail.implement({ Send: ({ run, to }) => Effect.as(bank.pay("mail", run), to.Sent()) })
+      const worker = Durable.layer(mail, { maxRecoveries: 0 })
+      yield* Effect.scoped(
+        Effect.gen(function* () {
+          const kill = yield* keepUp(memory, worker)
+          yield* Durable.start(Mail, undefined, { id: "m" })
+          yield* Effect.delay(Effect.sync(kill), "5 seconds")
+          expect(yield* Effect.delay(Durable.get(Mail, "m"), "1 minute")).toMatchObject({ status: "blocked" })
+        })
+      )
+      yield* Effect.all([Durable.retry(Mail, "m"), Durable.cancel(Mail, "m"), boot(worker)])
+      expect(yield* Effect.delay(Durable.get(Mail, "m"), "5 minutes")).toMatchObject({ status: "done" })
+    })
+  )
+
   describe("in a first state that was unloaded while a guard delayed its work", () => {
     const delayedMail = (bank: Bank) =>
       Mail.implement({
