@@ -36,7 +36,7 @@ it.each([
     file: "worker/inbox/Inbox.ts",
     right: "this.hasMoreSignals = false",
     wrong: "",
-    only: "^memory / later signal.*backlog.*shutdown",
+    only: "^memory.*wait.*backlog.*shutdown",
     law: "7 Progress"
   },
   {
