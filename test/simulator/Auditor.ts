@@ -13,7 +13,7 @@ import type { Order } from "./oracle/Order.ts"
 import { billing, defineBill } from "./program/billing.ts"
 import { defineChild, defineOrder, tagsOf } from "./program/definitions.ts"
 import { type Business, Program } from "./program/Program.ts"
-import { type Call, type Definition, Durable, type Run, type StepToUndo } from "./program/untyped.ts"
+import { type Call, type Definition, Durable, type Run, type StepToUndo, type Visit } from "./program/untyped.ts"
 import type { Network } from "./world/Network.ts"
 import type { Journal } from "./world/Storage.ts"
 import { Process } from "./world/World.ts"
@@ -82,9 +82,15 @@ export class Auditor {
       const stored = Stream.takeUntil(Durable.stream(this.root, id), ({ n }) => n + 1 >= next)
       const entries = next === 0 ? [] : yield* Stream.runCollect(stored)
       const visits = yield* Durable.history(this.root, id)
-      return { entries, states: visits.map(({ state, stored }) => state ?? stored.state) }
+      return { entries, states: visits.map((visit) => (visit.state === undefined ? visit.stored : visit).state) }
     })
     return this.ask(this.root, reading)
+  }
+
+  /** Returns the steps of an order's run and of its children. */
+  history(report: Report): Effect.Effect<ReadonlyArray<Visit>> {
+    const read = ({ definition, run }: Statement) => this.ask(definition, Durable.history(definition, run.id))
+    return Effect.map(Effect.forEach([report, ...report.children], read), (histories) => histories.flat())
   }
 
   storedRuns(workflow: string): Effect.Effect<ReadonlyArray<LoadedRun>> {

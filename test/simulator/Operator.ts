@@ -13,7 +13,7 @@ import type { Order } from "./oracle/Order.ts"
 import type { Business } from "./program/Program.ts"
 import { dateOf, deadlineOf, plannedStart } from "./program/route.ts"
 import { Durable } from "./program/untyped.ts"
-import type { Payment } from "./world/Bank.ts"
+import { byHand, type Payment } from "./world/Bank.ts"
 import { endedStatuses, type Network } from "./world/Network.ts"
 
 interface Parts {
@@ -279,7 +279,7 @@ export class Operator {
 
   private refundByHand(order: Order, payments: ReadonlyArray<Payment>): void {
     for (const { key } of payments)
-      this.parts.business.bank.reverse({ of: order.id, payment: key, key: "by hand", isSure: false })
+      this.parts.business.bank.reverse({ of: order.id, payment: key, key: byHand, isSure: false })
   }
 
   /**

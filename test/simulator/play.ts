@@ -22,6 +22,7 @@ import { judgeProgress, lacksSlot, timesTooSlow, whyBlocked } from "./oracle/pro
 import { judgeRates } from "./oracle/rates.ts"
 import { judgeRecharges } from "./oracle/recharges.ts"
 import { Stops } from "./oracle/Stops.ts"
+import { judgeStoredUndos } from "./oracle/storedUndos.ts"
 import { judgeStream } from "./oracle/stream.ts"
 import { Timeouts } from "./oracle/Timeouts.ts"
 import { judgeTicks } from "./oracle/ticks.ts"
@@ -190,6 +191,8 @@ export const simulate = async (life: Life, storages: Storages, { suffix }: PlayO
       judgeChildren(business, order)
       judgeProgress(world, order, report, all)
       if (!life.noJournal) judgeFailure(world, order, report)
+      // A fork's history lacks the undos of the run that it was forked from.
+      if (!life.noJournal && order.runId === order.id) judgeStoredUndos(business, order, yield* auditor.history(report))
     }
     for (const run of runs.all) judgeRollback(world, run)
     judgeLimits(business, orders)

@@ -2,9 +2,11 @@
  * A loosely typed view of Sluice's API. The simulator generates workflows at run time, so they have no static types.
  * The type tests cover the real types.
  */
+
 import type { DateTime, Effect, Layer, Stream } from "effect"
 import * as Sluice from "sluice"
 import * as DurableApi from "sluice/durable"
+import type { StepWork, UndoRecord } from "sluice/types"
 import type { Entry } from "../../support/streams.ts"
 
 export interface Row {
@@ -142,6 +144,17 @@ export interface Run {
   readonly setAside?: ReadonlyArray<{ readonly signal: string; readonly payload: unknown }>
 }
 
+interface Place {
+  readonly state: string
+  readonly payload: Payload
+}
+
+/** A step in a run's history. */
+export type Visit = (Place | { readonly state: undefined; readonly stored: Place }) & {
+  readonly undos?: ReadonlyArray<UndoRecord>
+  readonly inEffect?: ReadonlyArray<StepWork>
+}
+
 export interface StepToUndo {
   readonly state: string
   readonly kind: string
@@ -173,9 +186,7 @@ export const Durable = { ...DurableApi } as unknown as Record<Operation, Method<
   readonly get: Method<Call<Run>>
   readonly list: Method<Call<ReadonlyArray<Run>>>
   readonly toUndo: Method<Call<ReadonlyArray<StepToUndo>>>
-  readonly history: Method<
-    Call<ReadonlyArray<{ readonly state?: string; readonly stored: { readonly state: string } }>>
-  >
+  readonly history: Method<Call<ReadonlyArray<Visit>>>
   readonly stream: Method<Stream.Stream<Entry>>
   readonly actions: Method<Call<ReadonlyArray<unknown>>>
   readonly group: Method<Group>

@@ -8,6 +8,14 @@ import { withStorages } from "../world/storages.ts"
 import { itHolds, itHoldsWithoutLimits } from "./holds.ts"
 
 itHolds({
+  "a poison run in its first, final state stays blocked at its deadline": {
+    steps: [{ id: "S0", sharedRate: true, final: true }],
+    twoWorkers: true,
+    events: [{ act: "kill", step: "S0" }],
+    slowReads: 7,
+    poison: true,
+    runTimeout: 30000
+  },
   "a retry keeps an item's payment if the write of its undo has overtaken that of another item": {
     steps: [{ id: "S1", kind: "forEach", undo: true, each: "short", name: true }],
     faults: [

@@ -3,6 +3,9 @@
  * can with PostgreSQL.
  */
 import { Clock, Effect, Exit, Scope } from "effect"
+import type { Change, LoadedRun } from "../../../src/durable/journal/Journal.ts"
+import { hasProgressRows } from "../../../src/durable/journal/progressRows.ts"
+import { isExecuting } from "../../../src/durable/journal/runStatus.ts"
 import type { Journal } from "./Storage.ts"
 
 /** Returns a factory for per-process journals. The real journal sees all the processes as a single owner. */
@@ -13,6 +16,18 @@ export const manyOwners = (real: Journal): (() => Journal) => {
   /** For each run, the number of recoveries that the real journal does not know about. */
   const recoveries = new Map<number, number>()
   let ownership = Scope.makeUnsafe()
+
+  const withRecoveries = (runs: ReadonlyArray<LoadedRun>) =>
+    runs.map((run) => ({ ...run, recoveries: run.recoveries + (recoveries.get(run.key) ?? 0) }))
+
+  /** Follows the rules of `LoadedRun.recoveries`. */
+  const onWritten = (change: Change): void => {
+    const { next, run, standing } = change
+    const isLeft = standing !== undefined && !isExecuting(standing)
+    if (isLeft) holders.delete(run)
+    if ((isLeft && standing.status !== "blocked") || next !== undefined || hasProgressRows(change))
+      recoveries.delete(run)
+  }
 
   const join = (process: Journal) =>
     Effect.suspend(() => {
@@ -50,21 +65,18 @@ export const manyOwners = (real: Journal): (() => Journal) => {
         Effect.gen(function* () {
           const runs = owners.has(process) ? yield* real.take(served, now, limit, known) : []
           for (const { key } of runs) holders.set(key, process)
-          return runs.map((run) => ({ ...run, recoveries: run.recoveries + (recoveries.get(run.key) ?? 0) }))
+          return withRecoveries(runs)
         }),
+      list: (...args) => Effect.map(real.list(...args), withRecoveries),
+      revise: (change, from) =>
+        Effect.tap(real.revise(change, from), (isWritten) => Effect.sync(() => isWritten && onWritten(change))),
       commit: (change) => {
         // A write that is retried after the process has rejoined must report `Lost`, even if the process has claimed
         // the run again.
         const membership = owners.get(process)
         return Effect.gen(function* () {
-          const { next, parts = [], run, settled = [], standing } = change
-          const result = holds(run) && owners.get(process) === membership ? yield* real.commit(change) : "Lost"
-          if (result === "Lost" || result === "Told") return result
-          const isLeft =
-            standing !== undefined &&
-            (standing.wakeAt !== undefined || !["running", "undoing"].includes(standing.status))
-          if (isLeft) holders.delete(run)
-          if (isLeft || next !== undefined || parts.length + settled.length > 0) recoveries.delete(run)
+          const result = holds(change.run) && owners.get(process) === membership ? yield* real.commit(change) : "Lost"
+          if (result !== "Lost" && result !== "Told") onWritten(change)
           return result
         })
       },
