@@ -6,6 +6,7 @@ import { CompensationFailed, NotWaiting, RunNotFound, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import type { Change } from "../../../src/durable/journal/Journal.ts"
+import { boot, playWith } from "../../support/business.ts"
 import { Create, Onboarding, onboarding, Send } from "../../support/onboarding.ts"
 import { everywhere, keepUp, passing } from "../../support/processes.ts"
 import { Boom, ended } from "../../support/runs.ts"
@@ -55,6 +56,20 @@ describe("requests to a durable run", () => {
       }).pipe(Effect.provide(works))
     }
   )
+
+  class Order extends Workflow.durable("Order", { timeout: Infinity })
+    .failure(CompensationFailed)
+    .signal("Confirm", Schema.Void, { reply: Schema.Void })
+    .state("Reserve", Schema.Void, ["Confirm"])
+    .state("Confirm", Schema.Void, ["Placed"])
+    .exit("Placed", Schema.Void)
+    .start("Reserve") {}
+  const failing = Order.implement({
+    Reserve: ({ to }) => to.Confirm(),
+    Confirm: Order.wait("Confirm", {
+      Confirm: ({ to }) => Effect.map(Effect.die("out of order"), () => to.Placed().reply())
+    })
+  })
 
   // The request is sent from the worker's own Layer ("works") or from a separate client ("looks").
   // The run has not yet reached the state that handles the request. Later, it is paused in that state.
@@ -151,19 +166,6 @@ describe("requests to a durable run", () => {
   it.effect.each(["works", "looks"] as const)(
     "a request fails promptly if its handler throws a defect (sender's Layer: %s)",
     (who) => {
-      class Order extends Workflow.durable("Order", { timeout: Infinity })
-        .failure(CompensationFailed)
-        .signal("Confirm", Schema.Void, { reply: Schema.Void })
-        .state("Reserve", Schema.Void, ["Confirm"])
-        .state("Confirm", Schema.Void, ["Placed"])
-        .exit("Placed", Schema.Void)
-        .start("Reserve") {}
-      const failing = Order.implement({
-        Reserve: ({ to }) => to.Confirm(),
-        Confirm: Order.wait("Confirm", {
-          Confirm: ({ to }) => Effect.map(Effect.die("out of order"), () => to.Placed().reply())
-        })
-      })
       const memory = new MemoryDatabase()
       let refusals = 0
       const journalOf = (journal = make(memory)) =>
@@ -187,6 +189,23 @@ describe("requests to a durable run", () => {
       }).pipe(Effect.provide(works))
     }
   )
+
+  it.live("the sender of a request does not poll in a busy loop while a worker holds the blocked run", () => {
+    let refusals = 0
+    return playWith(Layer.empty)(function* ({ memory }) {
+      const journal = make(memory)
+      const withdraw: Durable.Journal["withdraw"] = (run, n) =>
+        Effect.clockWith((clock) =>
+          clock.currentTimeMillisUnsafe() < 5000 && ++refusals < 100 ? Effect.succeed(false) : journal.withdraw(run, n)
+        )
+      yield* boot(Durable.layer(failing))
+      const client = Layer.provide(Durable.client(Order), Layer.succeed(Durable.Journal, { ...journal, withdraw }))
+      const asking = Effect.andThen(Durable.start(Order, undefined, { id: "o-1" }), Order.signal("o-1", "Confirm"))
+      assert.instanceOf(yield* Effect.flip(Effect.provide(asking, client)), NotWaiting)
+      assert.isAbove(refusals, 0)
+      assert.isBelow(refusals, 30)
+    })
+  })
 
   it.effect("a request fails with `NotWaiting` if the worker cannot decode the payload", () => {
     class Later extends Workflow.durable("Onboarding", { timeout: Infinity })

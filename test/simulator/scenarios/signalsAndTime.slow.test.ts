@@ -2,6 +2,19 @@
 import { itHolds, itHoldsWithPayments } from "./holds.ts"
 
 itHolds({
+  "the sender of a request waits while a slow worker holds the blocked run": {
+    steps: [{ id: "S0" }, { id: "S1" }, { id: "S2", undo: true, catch: "next" }],
+    tipReply: true,
+    faults: [{ step: "tip", by: "tip" }, { step: "S2", refund: true, how: "after", times: 2 }, { step: "S2" }],
+    events: [
+      { act: "cancel", step: "S2", on: "write", nth: 4, after: 3000 },
+      { act: "kill", step: "S0", on: "pay" },
+      { act: "tip", step: "S2", after: 500 },
+      { act: "overload", down: 12000, step: "S2", on: "refund" },
+      { act: "kill", step: "S0" },
+      { act: "kill", step: "S2", on: "refund" }
+    ]
+  },
   "a run stays blocked past its state's deadline if an undo has failed as well as a reminder": {
     steps: [{ id: "S0", kind: "split", undo: true, join: "allSettled", remind: true, giveUp: "refuse" }],
     faults: [{ step: "S0", refund: true, times: 99 }, { step: "S0" }, { step: "S0", by: "reminder" }]
