@@ -1,4 +1,6 @@
 /** The words in which the CLI and the dashboard describe undos, and work that is still in effect. */
+import { Cause } from "effect"
+import type { RunStatus } from "../../core/base/status.ts"
 import type { StepWork, UndoRecord } from "../../core/types/UndoRecord.ts"
 
 /** Returns a label such as `Charge`, `Book, branch hotel` or `Pay, item ada`. It does not name a child. */
@@ -21,3 +23,9 @@ export const describeUndoResult = ({ result }: UndoRecord): string => resultLabe
 export const describeEffect = ({ unfinished }: StepWork): string => (unfinished ? "may be in effect" : "in effect")
 
 export const undosUnknownMessage = "Sluice 0.12.0 or earlier stored no undos, so it is unknown what it has undone"
+
+export const undoneByParentMessage = "its parent has undone it"
+
+/** A finished child stores the cause of its parent's rollback. If that was an interruption, the child itself had none. */
+export const describeUndoByParent = (status: RunStatus, cause: Cause.Cause<unknown>): string | undefined =>
+  status === "undone" && Cause.hasInterruptsOnly(cause) ? undoneByParentMessage : undefined

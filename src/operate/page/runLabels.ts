@@ -5,6 +5,7 @@ import { formatCauseLine } from "../../core/base/formatErrorLine.ts"
 import { isEnded, type RunStatus } from "../../core/base/status.ts"
 import type { AnyDefinition } from "../../core/types/Table.ts"
 import type { Run } from "../../durable/client/DurableRun.ts"
+import { undoneByParentMessage } from "../../durable/client/describeUndos.ts"
 import { describePendingRetry } from "../../durable/client/pendingRetry.ts"
 import type { LoadedRun } from "../../durable/journal/Journal.ts"
 import { type Content, type Html, html, truncate } from "./html.ts"
@@ -43,7 +44,7 @@ const interruptionLine = formatCauseLine(Cause.interrupt())
 
 /** Returns the error to display for a run. A cancellation is none, whichever status its rollback has given the run. */
 export const displayedReason = ({ reason, status }: LabeledRun): string | undefined =>
-  status === "cancelled" || reason === interruptionLine ? undefined : reason
+  status === "cancelled" || reason === interruptionLine || reason === undoneByParentMessage ? undefined : reason
 
 /** Returns only the signals that the run needs in order to continue, not those that it merely accepts. */
 export const awaitedSignals = ({ drawable }: DashboardWorkflow, run: LabeledRun): ReadonlyArray<string> => {
