@@ -1,11 +1,12 @@
 /** A crash, a shutdown and a pause are one case: whichever of them comes between two attempts, it grants and costs none. */
 import { describe, expect, it } from "@effect/vitest"
-import { Effect, Schedule, Schema, Struct } from "effect"
+import { Clock, Effect, Layer, Schedule, Schema, Struct } from "effect"
 import { Join, type Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import type { DurableOptions } from "sluice/types"
 import { abruptly, Bank, Batch, batchAfter, boot, play, type World } from "../../../support/business.ts"
 import { keepUp } from "../../../support/processes.ts"
+import { slowCommits } from "../writing/wrappedJournals.ts"
 
 const done = ({ payload, to }: Pick<Workflow.Context<typeof Batch, "All">, "payload" | "to">) =>
   payload.length > 0 ? to.Done() : to.Cancelled()
@@ -45,6 +46,16 @@ const workersOf = (batch: Workflow.Workflow<typeof Batch, unknown, never>, optio
 
 const start = Durable.start(Batch, ["a", "b"], { id: "b" })
 
+/** Calls `work` whenever it has asked for that, as long as that is within an hour. */
+const keepCalling = Effect.fnUntraced(function* (workers: Workers) {
+  while (true) {
+    const next = yield* Durable.work(workers())
+    const delayMillis = (next?.epochMilliseconds ?? Infinity) - (yield* Clock.currentTimeMillis)
+    if (delayMillis >= 3_600_000) return
+    yield* Effect.sleep(delayMillis)
+  }
+})
+
 /** Each starts the batch, and disturbs it after `millis`. */
 const mishaps = {
   *crash({ memory }: World, workers: Workers, millis: number) {
@@ -62,6 +73,29 @@ const mishaps = {
     yield* Effect.andThen(start, Effect.delay(Durable.pause(Batch, "b"), millis))
     expect((yield* batchAfter("30 minutes")).status).toBe("paused")
     yield* Durable.resume(Batch, "b")
+  },
+  *"crash, with a slow journal"({ memory }: World, workers: Workers, millis: number) {
+    const kill = yield* keepUp(memory, Layer.provide(workers(), slowCommits(100)))
+    yield* Effect.andThen(start, Effect.sleep(millis))
+    kill()
+  },
+  *"shutdown, with a slow journal"(_: World, workers: Workers, millis: number) {
+    const shutDown = yield* boot(Layer.provide(workers(abruptly), slowCommits(2000)))
+    yield* Effect.andThen(start, Effect.delay(shutDown, millis))
+    yield* boot(workers())
+  },
+  *"end of a call of `work`"(_: World, workers: Workers, millis: number) {
+    yield* start
+    // A call interrupts its steps after nine tenths of its timeout.
+    yield* Durable.work(workers(), { timeout: millis / 0.9 })
+    yield* keepCalling(workers)
+  },
+  *"killed call of `work`"({ memory }: World, workers: Workers, millis: number) {
+    yield* start
+    yield* Effect.scoped(
+      Effect.andThen(keepUp(memory, Layer.effectDiscard(keepCalling(workers))), Effect.sleep(millis))
+    )
+    yield* keepCalling(workers)
   }
 }
 
@@ -130,7 +164,10 @@ it.live("a run that only waits to retry delays no shutdown", () =>
   })
 )
 
-it.live.each((["crash", "shutdown"] as const).flatMap((mishap) => [0, 2].map((times) => [mishap, times] as const)))(
+// A pause waits for the item that works, and so restarts nothing.
+const restarts = Struct.keys(Struct.omit(mishaps, ["pause"]))
+
+it.live.each(restarts.flatMap((mishap) => [0, 2].map((times) => [mishap, times] as const)))(
   "an item that has failed for good is not called again while another works (%s, %i retries)",
   ([mishap, times]) =>
     play(function* (world) {

@@ -18,6 +18,10 @@ export const rewriting = (rewrite: (change: Change) => Change) =>
     revise: (change, from) => journal.revise({ ...rewrite(change), standing: change.standing }, from)
   }))
 
+/** Each commit takes `millis` to reach the journal. */
+export const slowCommits = (millis: number) =>
+  wrapped((journal) => ({ commit: (change) => Effect.delay(journal.commit(change), millis) }))
+
 export class Tally {
   private readonly counts = new Map<string, number>()
 
