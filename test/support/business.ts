@@ -3,6 +3,7 @@ import { Clock, type Duration, Effect, Exit, Layer, Logger, Schema, Scope } from
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { MemoryDatabase, make } from "../../src/durable/backends/memory/MemoryJournal.ts"
+import { withoutEngineBugs } from "./engineDefects.ts"
 import { passing } from "./processes.ts"
 
 export class Down extends Schema.TaggedError<Down>()("Down", {}) {}
@@ -123,7 +124,7 @@ export const playWith =
     const logger = Logger.make(({ logLevel, message }) => logLevel === "Warn" && warnings.push(String(message)))
     const all = Layer.provideMerge(services, Layer.succeed(Durable.Journal, make(memory)))
     const playing = Effect.scoped(Effect.gen(() => scenario({ bank: new Bank(), memory, warnings })))
-    return passing(Effect.provide(Effect.timeout(playing, timeout), all)).pipe(Effect.provide(Logger.layer([logger])))
+    return withoutEngineBugs(passing(Effect.provide(Effect.timeout(playing, timeout), all)), [logger])
   }
 
 export const play = playWith(Layer.merge(Durable.client(Batch), Durable.client(Order)))

@@ -1,6 +1,7 @@
-import { Effect, Layer, Logger, type Scope } from "effect"
+import { Effect, Layer, type Scope } from "effect"
 import * as Durable from "sluice/durable"
 import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { withoutEngineBugs } from "../../support/engineDefects.ts"
 import { keepUp, passing } from "../../support/processes.ts"
 
 /**
@@ -17,7 +18,7 @@ export const beside = <D, A, E>(
 ) => {
   const memory = new MemoryDatabase()
   const outside = Layer.provide(client, Layer.succeed(Durable.Journal, make(memory)))
-  return passing(Effect.provide(scenario(keepUp(memory, layer), memory), [outside, Logger.layer([])]))
+  return withoutEngineBugs(passing(Effect.provide(scenario(keepUp(memory, layer), memory), outside)))
 }
 
 /**
