@@ -131,10 +131,28 @@ describe("what is stored", () => {
     ["work 0 card", { cause }, { survivesJournal: (): boolean => true }, true],
     ["work 0 card", { cause }, { hasUndoneWork: true }, true],
     ["work 1 card", { cause, handledAt: 1 }, {}, true],
+    ["work 0 card", { cause }, { hasUndoneWork: true, isGuardedChange: (): boolean => true }, false],
     ["undo o/0", { cause }, {}, true],
     ["loser card", { cause: Cause.interrupt() }, { survivesJournal: (): boolean => true, restartsOften: true }, false],
     ["loser card", { cause: Cause.interrupt() }, { hasUndoneWork: true }, true]
   ])("the failure %s is stored if repeating its work would be worse (%#)", (name, entry, known, expected) => {
     expect(isStored(name, entry, { ...facts, ...known })).toBe(expected)
+  })
+})
+
+it("a migration to another state drops the records of the old work, but not those of an undo", () => {
+  const counts = ["", ".card", "undo o/0"].map(
+    (at) => namesAfter({ "work 0 card": { cause } }, { _tag: "moved" }, at).length
+  )
+  expect(counts).toEqual([0, 0, 1])
+})
+
+it("an outer retry of a branch also counts the retries that an inner one has inherited", () => {
+  const record = {
+    "retry 2 card": { position: { until: 5, count: 2, innerCount: 3 } },
+    "retry 3 card": { position: { until: 20, count: 1 } }
+  }
+  expect(applyEvent(".card", record, { _tag: "branchRetried", branch: "card", layer: 3 })).toEqual({
+    "retry 3 card": { position: { until: 20, count: 1, innerCount: 5 } }
   })
 })

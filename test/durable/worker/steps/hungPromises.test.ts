@@ -290,3 +290,24 @@ describe("compensation of hung steps after shutdown", () => {
       })
   )
 })
+
+describe.each(kinds)("terminating a run with a hung Promise (kind of step: '%s')", (kind) => {
+  it.effect.each([false, true])(
+    "the run ends, and lists the step until it is resolved (cancelled first: %s)",
+    (isCancelled) =>
+      Effect.gen(function* () {
+        const { asClient, boot, get, seen } = yield* started(kind)
+        const { cancel } = yield* boot
+        if (isCancelled) yield* Effect.andThen(cancel(true), pass(1))
+        yield* Effect.andThen(cancel(false), pass(5))
+        const states = Effect.map(
+          asClient(Durable.toUndo(Order, "o-1")),
+          (steps) => new Set(steps.map(({ state }) => state))
+        )
+        expect([(yield* get).status, yield* states, seen.refunds]).toEqual(["cancelled", new Set([kind]), 0])
+
+        yield* asClient(Durable.resolve(Order, "o-1", "The bank has no such charge"))
+        expect([(yield* get).status, yield* states]).toEqual(["undone", new Set()])
+      })
+  )
+})
