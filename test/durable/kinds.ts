@@ -11,6 +11,9 @@ import { Journal } from "../../src/durable/journal/Journal.ts"
 /** Opens the journal as another process would, so that it shares its runs with the instances opened before. */
 export type Open = Effect.Effect<Journal, never, Scope.Scope>
 
+/** Creates an empty journal, and returns how to open it. */
+export type JournalKind = Effect.Effect<Open, never, Scope.Scope>
+
 export const memoryJournal = Effect.sync((): Open => {
   const memory = new MemoryDatabase()
   return Effect.sync(() => make(memory))

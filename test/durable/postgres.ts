@@ -10,6 +10,9 @@ import { quoteIdentifier, quoteLiteral } from "../../src/durable/backends/postgr
 import { Journal } from "../../src/durable/journal/Journal.ts"
 import type { Open } from "./kinds.ts"
 import { startServer } from "./server.ts"
+import { until } from "./until.ts"
+
+export { until }
 
 /** Starts a server before the tests of the current file, and stops it after them. */
 export const serverOfTests = () => {
@@ -51,16 +54,6 @@ export const postgresJournal = (url: () => string) =>
     const schema = newSchema()
     return Effect.suspend(() => Effect.orDie(openIn(url(), { schema })))
   })
-
-/** Polls until a condition holds, for at most one minute. */
-export const until = <A, E, R>(look: Effect.Effect<A, E, R>, holds: (found: A) => boolean) =>
-  Effect.gen(function* () {
-    while (true) {
-      const found = yield* look
-      if (holds(found)) return found
-      yield* Effect.sleep(5)
-    }
-  }).pipe(Effect.timeout("1 minute"))
 
 /**
  * Waits until a server process other than `before` holds a worker's advisory lock, and returns the pid of that server
