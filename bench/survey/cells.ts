@@ -1,6 +1,7 @@
 /** Lists the cells of the survey. A cell is one feature, in one journal, through one interface. */
 import { allInterfaces, allJournals, type Feature, type Interface, type JournalName } from "./Feature.ts"
 import { deploys } from "./features/deploys.ts"
+import { families } from "./features/families.ts"
 import { limits } from "./features/limits.ts"
 import { messages } from "./features/messages.ts"
 import { operations } from "./features/operations.ts"
@@ -12,6 +13,7 @@ export const features: Readonly<Record<string, Feature>> = {
   ...steps,
   ...messages,
   ...parallel,
+  ...families,
   ...limits,
   ...operations,
   ...deploys,

@@ -7,7 +7,7 @@ import { call, concurrently, expect, inSequence, loop, range, startAll, waitForA
 const priceOf = ({ cents, quantity }: ReturnType<typeof lineOf>) => cents * quantity
 
 /** One run counts each `Add` and answers each `Price`. With `isHeld`, it does not begin before it gets `Go`. */
-const converse = (signal: "Add" | "Price", isHeld = false) =>
+const converse = (signal: "Add" | "Price", { concurrency = 1, isHeld = false } = {}) =>
   Effect.fnUntraced(function* (setting: Setting) {
     const { serve, size, storage, timed } = setting
     const { Order, waiting } = define(storage.kind)
@@ -28,7 +28,12 @@ const converse = (signal: "Add" | "Price", isHeld = false) =>
         return signal === "Price" ? expect<unknown>(priceOf(lineOf(n)))(sending) : sending
       }
       const release = isHeld ? direct.signal(id, "Go", lineOf(0)) : Effect.void
-      yield* inSequence(size, send).pipe(Effect.andThen(release), Effect.andThen(direct.wait(id)), timed, expect(size))
+      yield* Effect.forEach(range(size), send, { concurrency }).pipe(
+        Effect.andThen(release),
+        Effect.andThen(direct.wait(id)),
+        timed,
+        expect(size)
+      )
     })
   })
 
@@ -42,7 +47,11 @@ export const messages: Readonly<Record<string, Feature>> = {
     byHand: saveTwice
   },
 
-  "signals: a backlog in one run": { journals: allJournals, sizes: { effect: 20 }, open: converse("Add", true) },
+  "signals: a backlog in one run": {
+    journals: allJournals,
+    sizes: { effect: 20 },
+    open: converse("Add", { isHeld: true })
+  },
 
   "signals: to waiting runs": {
     journals: allJournals,
@@ -65,6 +74,12 @@ export const messages: Readonly<Record<string, Feature>> = {
     sizes: { effect: 15, promise: 15, http: 15, cli: 1 },
     open: converse("Price"),
     byHand: saveTwice
+  },
+
+  "requests: all at once to one run": {
+    journals: allJournals,
+    sizes: { effect: 15, http: 15 },
+    open: converse("Price", { concurrency: 1000 })
   },
 
   "streams: events, ten in each step": {

@@ -1,5 +1,5 @@
 /** What an operator does with many runs, or with a long one. */
-import { Effect } from "effect"
+import { Effect, Layer } from "effect"
 import { sluice } from "../drivers/cli.ts"
 import { databases, durableJournals, type Feature, type Setting } from "../Feature.ts"
 import { cartOf, define, implement } from "../order.ts"
@@ -40,6 +40,22 @@ export const operations: Readonly<Record<string, Feature>> = {
       const order = implement(Order, { Work: Order.task("Work", loop).undo(() => {}), Await: ({ to }) => to.Done(0) })
       const { direct, runs } = yield* serve(Order, order)
       const id = yield* Effect.tap(direct.start(cartOf(3, size)), direct.wait)
+      return timed(runs.history(id)).pipe(expect(size + 2))
+    })
+  },
+
+  "lists: steps that have gained an undo": {
+    journals: durableJournals,
+    sizes: { effect: 30 },
+    open: Effect.fnUntraced(function* ({ serve, size, storage, timed }) {
+      const { Order } = define(storage.kind)
+      const journal = Layer.succeedContext(yield* Layer.build(storage.journal))
+      const deploy = (Work: Parameters<typeof implement<never>>[1]["Work"]) =>
+        serve(Order, implement(Order, { Work, Await: ({ to }) => to.Done(0) }), { journal })
+      const id = yield* Effect.scoped(
+        Effect.flatMap(deploy(loop), ({ direct }) => Effect.tap(direct.start(cartOf(3, size)), direct.wait))
+      )
+      const { runs } = yield* deploy(Order.task("Work", loop).undo(() => {}))
       return timed(runs.history(id)).pipe(expect(size + 2))
     })
   },
