@@ -7,9 +7,10 @@ import { readUndos, type StoredUndo, type UndoableWork } from "../encoding/undoR
 import type { LoadedRun, Visit as StoredVisit } from "../journal/Journal.ts"
 import type { JournalEffect } from "../records/declareRecord.ts"
 import { readJoins } from "../records/joins.ts"
+import type { VisitRange } from "../versions/addedSteps.ts"
 import type { Client } from "./Client.ts"
 import type { AnyVisit, Visit } from "./DurableRun.ts"
-import { readWorkInEffect, type VisitRange } from "./workInEffect.ts"
+import { readWorkInEffect } from "./workInEffect.ts"
 
 type DescribeCause = (cause: Cause.Cause<unknown>) => string
 

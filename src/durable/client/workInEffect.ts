@@ -9,6 +9,7 @@ import type { Journal, LoadedRun, Step } from "../journal/Journal.ts"
 import { rollbackOf } from "../journal/runStatus.ts"
 import type { JournalEffect } from "../records/declareRecord.ts"
 import { currentUndoRecord, lateWorkNumber, readUnsettled } from "../records/parts.ts"
+import type { VisitRange } from "../versions/addedSteps.ts"
 import { readGeneration } from "../versions/completedParts.ts"
 import { findRunsWithSteps } from "../worker/maintenance/runsWithSteps.ts"
 import { workIdName } from "../worker/steps/RecoveredParts.ts"
@@ -17,12 +18,6 @@ import type { Client } from "./Client.ts"
 import type { CompletedStep } from "./DurableRun.ts"
 import { toHeader } from "./descendants.ts"
 import { filterNeedingUndo, readNewlyUndoableSteps } from "./pendingCompensations.ts"
-
-/** The numbers of the first and the last visit. */
-export interface VisitRange {
-  readonly from: number
-  readonly to: number
-}
 
 export const allVisitsOf = ({ visit }: LoadedRun): VisitRange => ({ from: 0, to: visit.seq })
 
@@ -115,8 +110,8 @@ const readUndoableSteps = (client: Client, run: LoadedRun, range: VisitRange): J
   Effect.gen(function* () {
     const { journal } = client
     const stored = yield* readStoredSteps(journal, run, range)
-    const added = mayLackAddedSteps(run) ? yield* readNewlyUndoableSteps(client, run) : []
-    const all = [...stored, ...added.filter((step) => isWithin(step, range))].sort((a, b) => b.seq - a.seq || b.n - a.n)
+    const added = mayLackAddedSteps(run) ? yield* readNewlyUndoableSteps(client, run, range) : []
+    const all = [...stored, ...added].sort((a, b) => b.seq - a.seq || b.n - a.n)
     const steps = yield* filterNeedingUndo(journal, all)
     const { place, seq } = client.views.tryMigrate(run).visit
     const isFinal = client.graph.places.some(({ final, name }) => final && name === place)
