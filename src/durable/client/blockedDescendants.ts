@@ -11,6 +11,7 @@ import type { JournalEffect } from "../records/declareRecord.ts"
 import { failsCall } from "../records/timedOutChildren.ts"
 import { parentKeyOf } from "../worker/stopping/stopRule.ts"
 import { findWorker } from "../worker/Worker.ts"
+import { findOriginsWithDescendants } from "./descendants.ts"
 
 export interface BlockedDescendant extends Pick<LoadedRun, "caller" | "id" | "workflow"> {
   readonly state: string
@@ -27,6 +28,9 @@ export interface BlockedDescendant extends Pick<LoadedRun, "caller" | "id" | "wo
 export const listBlockedDescendants = (journal: Journal, run: LoadedRun): JournalEffect<Array<BlockedDescendant>> =>
   Effect.gen(function* () {
     const found: Array<BlockedDescendant> = []
+    const origin = run.origin ?? run.id
+    // Most runs have no descendants, and ruling that out is much cheaper than a search.
+    if ((yield* findOriginsWithDescendants(journal, [origin])).length === 0) return found
     const known = new Map([[run.key, true]])
     // Every descendant's id has the prefix, but an application may have given another run such an id, too.
     const isBelow = Effect.fnUntraced(function* (child: LoadedRun): Effect.fn.Return<boolean, JournalUnavailable> {
@@ -49,7 +53,7 @@ export const listBlockedDescendants = (journal: Journal, run: LoadedRun): Journa
         found.push({ caller, id, workflow, state: visit.place, hasFailedCall, hasChildren, mayHaveCommitted })
       }
     })
-    yield* forEachPage(journal, { statuses: ["blocked"], idPrefix: `${run.origin ?? run.id}/` }, collect)
+    yield* forEachPage(journal, { statuses: ["blocked"], idPrefix: `${origin}/` }, collect)
     // The pages are newest first, and a child is newer than its parent.
     return found
   })

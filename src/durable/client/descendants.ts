@@ -18,6 +18,12 @@ export const toHeader = (run: LoadedRun): RunHeader => Struct.pick(run, headerFi
 /** Each search holds a page of runs. */
 const maxConcurrentSearches = 3
 
+/** Leaves out the origins that have no descendants, if the journal has a cheap way to tell. */
+export const findOriginsWithDescendants = (
+  { shortcuts }: Journal,
+  origins: ReadonlyArray<string>
+): JournalEffect<ReadonlyArray<string>> => shortcuts?.originsWithDescendants(origins) ?? Effect.succeed(origins)
+
 /** Returns the descendants of all `roots`. Most runs have none, so we first rule those out in batches. */
 export const findAllDescendants = (
   journal: Journal,
@@ -29,7 +35,7 @@ export const findAllDescendants = (
     const topmost = roots.filter((root) => !descendsFromAny(root, rootOrigins))
     for (const batch of Array.chunksOf(topmost, batchSize)) {
       const origins = batch.map(({ id, origin = id }) => origin)
-      const used = new Set(yield* journal.shortcuts?.originsWithDescendants(origins) ?? Effect.succeed(origins))
+      const used = new Set(yield* findOriginsWithDescendants(journal, origins))
       const parents = batch.filter((_, i) => used.has(origins[i]!))
       const families = yield* Effect.forEach(parents, (root) => findDescendants(journal, root), {
         concurrency: maxConcurrentSearches

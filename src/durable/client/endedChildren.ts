@@ -33,7 +33,8 @@ export const findEndedChildren = ({ codecs, journal }: RunReader, run: LoadedRun
     const cause = pendingDecisionOf(run)?.cause
     const isFailedUndo = (encoded: string) => codecs.cause.decode(encoded).reasons.some(isCompensationFailed)
     // A retry first repeats a child's failed undo, after which the run may go on.
-    if (cause === undefined || isFailedUndo(cause)) return { children: [], areNeeded: false }
+    if (cause === undefined || !run.parts.some(isDurableChildCall) || isFailedUndo(cause))
+      return { children: [], areNeeded: false }
     const lastJoin = readLastJoin(run)
     const join = lastJoin?.seq === run.visit.seq ? lastJoin : undefined
     const calls = new Map(
