@@ -39,16 +39,15 @@ export const storyOf = <W>(state: SearchState<W>): ReadonlyArray<string> => {
   return story.filter((text) => text !== "")
 }
 
-type StoredRun = MemoryDatabase["runs"] extends Map<number, infer K> ? K : never
+type StoredRun = MemoryDatabase["runs"] extends ReadonlyMap<number, infer K> ? K : never
 
 /** Copies an in-memory journal's data, but not the record of which process is executing its runs. */
 export const copyDatabase = (memory: MemoryDatabase): MemoryDatabase => {
   const copy = new MemoryDatabase()
   // Also copy the private counter that generates ids, so that the copy never hands out an id that is already in use.
   Object.assign(copy, { count: (memory as unknown as { readonly count: number }).count })
-  for (const [key, run] of memory.runs) copy.runs.set(key, copyRun(run))
-  for (const [name, value] of Object.entries(memory))
-    if (name !== "runs" && value instanceof Map) Object.assign(copy, { [name]: new Map(value) })
+  for (const run of memory.runs.values()) copy.add(copyRun(run))
+  for (const [name, note] of memory.notes) copy.notes.set(name, note)
   return copy
 }
 

@@ -55,7 +55,7 @@ const detachCopiedRuns = (memory: MemoryDatabase): void => {
     // nothing will wake it.
     const keepsStatus = isAwaitingSignal || status === "undoing" || status === "blocked"
     run.holder = undefined
-    run.standing = { ...run.standing, status: keepsStatus ? status : "paused", wakeAt: undefined }
+    memory.setStatus(run, { ...run.standing, status: keepsStatus ? status : "paused", wakeAt: undefined })
   }
 }
 

@@ -58,7 +58,8 @@ describe("a charged order that is blocked as a poison run", () => {
     play(function* (world) {
       const die = yield* poison(world)
       if (release === "0.4.0") {
-        for (const run of world.memory.runs.values()) run.standing = { ...run.standing, wakeAt: undefined }
+        for (const run of world.memory.runs.values())
+          world.memory.setStatus(run, { ...run.standing, wakeAt: undefined })
         die()
       }
       expect((yield* orderAfter("8 minutes")).status).toBe("blocked")
