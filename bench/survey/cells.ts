@@ -46,6 +46,7 @@ export const selectCells = (words: ReadonlyArray<string>, scale: number): Readon
       journals.flatMap((journal) =>
         allInterfaces.flatMap((via) => {
           const size = sizes[via]
+          // A feature of the CLI alone, such as comparing two modules, may need no journal.
           const isOffered = size !== undefined && (reaches(via, journal) || Object.keys(sizes).length === 1)
           return isOffered && isChosen(journal, allJournals) && isChosen(via, allInterfaces)
             ? [{ feature, journal, via, size: Math.ceil(size * scale * sizeFactors[journal]) }]
