@@ -3,7 +3,7 @@
  * how they behave across shutdowns and restarts.
  */
 import { describe, expect } from "@effect/vitest"
-import { DateTime, type Duration, Effect, Layer, Schedule, Schema } from "effect"
+import { Clock, DateTime, type Duration, Effect, Layer, Schedule, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Guard from "sluice/guard"
