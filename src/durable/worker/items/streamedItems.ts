@@ -17,6 +17,19 @@ const maxSilence = Duration.seconds(10)
 
 type Items<A> = Stream.Stream<A, unknown, unknown>
 
+/** Converts either kind of source to a lazy stream of branches. */
+const toStream = (source: BranchSource | StreamSource): Items<Branch> => {
+  if (source instanceof StreamSource) return Stream.mapEffect(source.items, () => Effect.sync(() => source.take()))
+  const next = Effect.sync(() => {
+    const branch = source.next()
+    return branch && ([branch, undefined] as const)
+  })
+  return Stream.ensuring(
+    Stream.unfold(undefined, () => next),
+    Effect.sync(() => source.close())
+  )
+}
+
 export const storeItemByItem = (
   attempt: ListAttempt,
   source: BranchSource | StreamSource,
@@ -73,7 +86,7 @@ export const storeItemByItem = (
     return Stream.fromIterableEffect(Effect.as(attempt.write ?? Effect.void, startWaiting()))
   }
 
-  const items = StreamSource.toStream(source)
+  const items = toStream(source)
   const isDone = () => wasComplete && !stored.usesStore && waiting.size === 0
   const later =
     waiting.size === 0
