@@ -35,7 +35,7 @@ export const racesOrGuardsChildren = ({ run: { machine, node } }: OwnedRun, wait
 
 /** Unlike a shutdown, a pause has no next process that would finish an undo or stop children meanwhile. */
 export const findPauseObstacle = (owned: OwnedRun, waitSet: WaitSet): string | undefined => {
-  if (owned.status === "undoing") return "it is rolling back"
+  if (owned.status === "undoing") return "it is rolling back, and a rollback is never paused"
   if (waitSet.isPinned || Iterable.some(waitSet.waits, ({ blocksOtherWork }) => blocksOtherWork))
     return "it is undoing work"
   if (racesOrGuardsChildren(owned, waitSet)) return "its children are racing or guarded, and a pause does not stop them"

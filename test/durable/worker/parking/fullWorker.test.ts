@@ -249,7 +249,7 @@ it.live.each([
       carriers.isDown = false
       yield* Durable.pause(Parcel, "p")
       expect([yield* statusAfter(200), carriers.minutesOf()]).toEqual(["paused", [0]])
-      expect(warnings.filter((warning) => warning.includes("cannot pause yet"))).toEqual([])
+      expect(warnings.filter((warning) => warning.includes("has not paused"))).toEqual([])
     })
   )
 )

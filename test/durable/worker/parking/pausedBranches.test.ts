@@ -46,7 +46,7 @@ const pauseSoon = function* (bank: Bank, batch: Workflow.Workflow<typeof Batch, 
 }
 const resume = Effect.map(Effect.andThen(Durable.resume(Batch, "b"), batchAfter("50 seconds")), ({ status }) => status)
 const because = (reason: string) =>
-  expect.stringMatching(`^Run 'b' .* cannot pause yet in state 'All', because .*${reason}`)
+  expect.stringMatching(`^Run 'b' .* has not paused in state 'All', because .*${reason}`)
 
 describe("pausing a run that pays the two oldest invoices, while one waits for a retry", () => {
   const pausable = (bank: Bank) => {
