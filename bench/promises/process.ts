@@ -10,6 +10,8 @@ import type { Parked, Start, Waiters } from "./Engine.ts"
 export interface Measured {
   readonly millis: ReadonlyArray<number>
   readonly runs: number
+  /** The process's resident memory at the end of the task, if the task measures it. */
+  readonly megabytes?: number
 }
 
 const [file, url] = process.argv.slice(2)
@@ -67,7 +69,7 @@ const tasks = {
   together: async (duration: number): Promise<Measured> => {
     const began = performance.now()
     const all = await Promise.all(Array.from({ length: 100 }, () => runUntil(began + duration)))
-    return { millis: [performance.now() - began], runs: all.flat().length }
+    return { millis: [performance.now() - began], runs: all.flat().length, megabytes: process.memoryUsage.rss() / 1e6 }
   },
   alone: async (duration: number): Promise<Measured> => {
     const millis = await runUntil(performance.now() + duration)

@@ -167,6 +167,14 @@ export const withAsyncFunctions = async (url: string, rounds: number): Promise<R
           ({ millis, runs }) => (runs * 1000) / millis[0]!
         )
       ),
+      // A guard against regression: Sluice also loads Effect and Zod, and finishes far more runs in the same time.
+      await compare("the worker's memory under that load: MB", [atMost, 2], rounds, (engine) =>
+        sample(
+          server,
+          () => perform(engine, "together", scaled(1000)),
+          ({ megabytes }) => megabytes!
+        )
+      ),
       await compare("five steps, one run at a time: ms", [atMost, 0.7], rounds, (engine) =>
         sample(server, () => perform(engine, "alone", scaled(2000)))
       ),
