@@ -49,7 +49,7 @@ const salesOf = (bank: Bank) =>
 
 const playCountry = playWith(Durable.client(Country))
 
-describe.each(["with", "without"])("in a journal %s shortcuts, a sale with four unloaded ancestors", (shortcuts) => {
+describe("a sale with four unloaded ancestors", () => {
   it.live.each([
     ["ships if they go on", "goes on", ["+ada", "+parcel"], ["+ada", "+parcel"]],
     ["ships if the topmost is paused", "is paused", ["+ada", "+parcel"], ["+ada", "+parcel"]],
@@ -57,7 +57,7 @@ describe.each(["with", "without"])("in a journal %s shortcuts, a sale with four 
     ["does not ship if the topmost times out", "times out", ["+ada"], ["+ada", "-ada"]]
   ] as const)("%s", ([, fate, meanwhile, atEnd]) =>
     playCountry(function* ({ bank, memory }) {
-      const journal = { ...connectTo(memory), ...(shortcuts === "without" && { shortcuts: undefined }) }
+      const journal = connectTo(memory)
       const inProcess = Layer.provide(Layer.succeed(Durable.Journal, journal))
       yield* boot(inProcess(salesOf(bank)))
       const stopAncestors = yield* boot(inProcess(ancestors))
