@@ -38,13 +38,16 @@ const entriesOf = <A extends StepWork>(life: Life, visit: Visit, entries: Readon
 export const judgeStoredUndos = (business: Business, order: Order, visits: ReadonlyArray<Visit>): void => {
   const { bank, world } = business
   const { cases, life } = world
+  const isRedacted = visits.some((visit) => visit.state === undefined && typeof visit.stored.payload === "string")
+  if (!cases.admit("Stored undos, histories", isRedacted && "an old version never stored its schemas", order.id)) return
   const records = visits.flatMap((visit) => entriesOf(life, visit, visit.undos))
   const inEffect = visits.flatMap((visit) => entriesOf(life, visit, visit.inEffect))
-  const refunds = bank.refunds.filter(({ id, key }) => orderOf(id) === order.id && key !== byHand)
+  // A migration's undo that finds no payment has no business id, so it may stand for any of the order's work.
+  const refunds = bank.refunds.filter(({ id, key }) => orderOf(id || key) === order.id && key !== byHand)
 
   const done = records.filter(({ result }) => result === "done")
   for (const [work, some] of Object.entries(Array.groupBy(done, ({ work }) => withoutRound(work)))) {
-    const served = refunds.filter(({ id }) => withoutRound(workOf(life, id)) === work)
+    const served = refunds.filter(({ id }) => id === "" || withoutRound(workOf(life, id)) === work)
     const times = some.map(({ at }) => at.epochMilliseconds).sort((one, other) => one - other)
     for (const [index, time] of times.entries())
       if (
@@ -57,9 +60,10 @@ export const judgeStoredUndos = (business: Business, order: Order, visits: Reado
   const refunded = bank.payments.filter(
     ({ id, refundedBy = byHand }) => orderOf(id) === order.id && refundedBy !== byHand
   )
+  const excuse = life.keepVisits && "old steps may have been deleted"
   for (const [work, { length }] of Object.entries(Array.groupBy(refunded, ({ id }) => workOf(life, id))))
     if (
-      cases.admit("Stored undos, refunds", undefined, work) &&
+      cases.admit("Stored undos, refunds", excuse, work) &&
       [...records, ...inEffect].filter((entry) => entry.work === work).length < length
     )
       world.violate("history omits a refund", work)

@@ -6,6 +6,17 @@ import { withStorages } from "../world/storages.ts"
 import { itHolds, itHoldsWithoutLimits, itHoldsWithPayments } from "./holds.ts"
 
 itHolds({
+  "history shows the undo of a removed step that had paid nothing": {
+    steps: [{ id: "S0" }, { id: "S1", undo: true, back: "S0" }],
+    orders: 3,
+    faults: [{ step: "S1", times: 99 }],
+    events: [{ act: "deploy", change: "remove", of: "S0", step: "S1" }]
+  },
+  "history redacts the steps of a version that never stored its schemas": {
+    steps: [{ id: "S1", undo: true }],
+    events: [{ act: "deploy", change: "stamp", of: "S1", step: "start" }],
+    slowReads: 3
+  },
   "a migration's refund shares its key with the state's undo": {
     unchecked: true,
     steps: [{ id: "S0", undo: true, async: true }],

@@ -2,6 +2,11 @@
 import { itHolds, itHoldsWithPayments } from "./holds.ts"
 
 itHolds({
+  "a step that was undone leaves the history with its records, if the run keeps few visits": {
+    steps: [{ id: "S1", undo: true, catch: "next" }, { id: "S2" }, { id: "S3", date: true }],
+    keepVisits: true,
+    faults: [{ step: "S1", how: "after" }]
+  },
   "the sender of a request waits while a slow worker holds the blocked run": {
     steps: [{ id: "S0" }, { id: "S1" }, { id: "S2", undo: true, catch: "next" }],
     tipReply: true,
