@@ -6,7 +6,7 @@ import { withStorages } from "../world/storages.ts"
 import { itHolds, itHoldsWithoutLimits, itHoldsWithPayments } from "./holds.ts"
 
 itHolds({
-  "history shows the undo of a removed step that had paid nothing": {
+  "an undo that covers a new loop does not undo the step of a removed state": {
     steps: [{ id: "S0" }, { id: "S1", undo: true, back: "S0" }],
     orders: 3,
     faults: [{ step: "S1", times: 99 }],
