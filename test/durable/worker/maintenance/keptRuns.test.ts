@@ -1,9 +1,9 @@
 /** Runs with steps to undo are never deleted, and must not keep the expired runs behind them from being deleted. */
 import { expect, it } from "@effect/vitest"
-import { Clock, Effect } from "effect"
+import { Clock, Effect, Layer } from "effect"
 import * as Durable from "sluice/durable"
 import { purgeExpired } from "../../../../src/durable/worker/maintenance/purgeExpired.ts"
-import { boot, chargeOf, connectTo, Order, play, shipOf, type World } from "../../../support/business.ts"
+import { abruptly, boot, chargeOf, connectTo, Order, play, shipOf, type World } from "../../../support/business.ts"
 
 /** Cancels a shipping order for each id. The ids that begin with "owed" keep their charge. */
 const cancelOrders = Effect.fnUntraced(function* ({ bank, memory }: World, ids: ReadonlyArray<string>) {
@@ -59,5 +59,21 @@ it.live("a batch that follows a full one does not read the kept runs again", () 
       ["c", "d"],
       ["c", "d"]
     ])
+  })
+)
+
+it.live("a refunded run is kept if a shutdown had cut off its charge, which may still reach the bank", () =>
+  play(function* (world) {
+    const { bank } = world
+    bank.slow.set("ada", 60_000)
+    const Charge = chargeOf(bank).undo(bank.refund, { grace: "2 minutes" })
+    const workers = Durable.layer(Order.implement({ Charge, Ship: shipOf(bank) }), abruptly)
+    const shutDown = yield* boot(workers)
+    yield* Effect.andThen(Durable.start(Order, "ada", { id: "late" }), Effect.delay(shutDown, 1000))
+    yield* Durable.cancel(Order, "late")
+    yield* Effect.provide(Effect.sleep("10 minutes"), Layer.fresh(workers))
+
+    const { kept, purge } = yield* cancelOrders(world, ["a"])
+    expect([yield* purge(10), [...kept]]).toEqual([["a"], ["late: it has steps to undo"]])
   })
 )
