@@ -55,6 +55,7 @@ export default {
         "test/durable/formats/{leave,leaveFolder,object,write,writeTexts}.ts",
         "test/durable/formats/*/runs.ts",
         "test/durable/formats/inFlight/old/*.js",
+        "test/durable/formats/upgrade/shop.js",
         "test/durable/formats/lockOut/{object,process,tab}.ts",
         "test/durable/worker/{shutdown/blockingWorker,queues/limits/program}.ts",
         "test/durable/torture/worker.ts",

@@ -1,52 +1,22 @@
 /** After an upgrade, the real 0.12.0 can no longer write, whether it is still running or is started again. */
 import { fork } from "node:child_process"
 import { once } from "node:events"
-import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
+import { writeFileSync } from "node:fs"
 import { createServer } from "node:http"
 import type { AddressInfo } from "node:net"
-import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { afterAll, beforeAll, expect, it, layer } from "@effect/vitest"
-import { Effect, Record } from "effect"
-import { rolldown } from "rolldown"
+import { expect, it, layer } from "@effect/vitest"
+import { Effect } from "effect"
 import { onTestFinished } from "vitest"
 import { runHere } from "../../operate/cli/project.ts"
 import { kill } from "../../support/children.ts"
 import { Chrome, open } from "../../support/chrome.ts"
-import { extract } from "../../support/commits.ts"
 import { startWorkerd } from "../../support/workerd.ts"
 import { serverOfTests } from "../postgres.ts"
+import { type Release, releasesOfTests } from "./releases.ts"
 
 const server = serverOfTests()
-const folder = mkdtempSync(join(tmpdir(), "sluice-lock-out-"))
-const roots = { old: folder, new: join(import.meta.dirname, "../../..") }
-
-type Release = keyof typeof roots
-
-beforeAll(() => {
-  extract("419cc0e0", ["src", "tsconfig.json"], folder)
-  symlinkSync(join(roots.new, "node_modules"), join(folder, "node_modules"))
-})
-afterAll(() => rmSync(folder, { recursive: true }))
-
-const modulesOf = (release: Release) =>
-  Record.map(
-    {
-      "sluice/durable/cloudflare": "operate/cloudflare/ObjectJournal.ts",
-      "sluice/durable/memory": "durable/backends/memory/index.ts",
-      "sluice/durable/postgres": "durable/backends/postgres/PostgresJournal.ts",
-      "sluice/durable/sqlite": "durable/backends/sqlite/SqliteJournal.ts",
-      "sluice/durable": "durable/index.ts",
-      sluice: "index.ts"
-    },
-    (path) => join(roots[release], "src", path)
-  )
-
-const bundle = async (file: string, release: Release, platform: "node" | "browser"): Promise<string> => {
-  const input = join(import.meta.dirname, "lockOut", file)
-  await using build = await rolldown({ input, platform, tsconfig: false, resolve: { alias: modulesOf(release) } })
-  return (await build.generate({ format: "esm", codeSplitting: false })).output[0].code
-}
+const { bundle, folder, modulesOf } = releasesOfTests()
 
 type Execute = (command: string) => Promise<unknown>
 
@@ -76,7 +46,7 @@ it.each([
   async (_, flag, place) => {
     const start = async (release: Release) => {
       const program = join(folder, `${release}.mjs`)
-      writeFileSync(program, await bundle("process.ts", release, "node"))
+      writeFileSync(program, await bundle("lockOut/process.ts", release, "node"))
       const child = fork(program, [place()], { execArgv: [] })
       onTestFinished(() => kill(child))
       const execute: Execute = async (command) => {
@@ -125,7 +95,7 @@ layer(Chrome.withPageCache, { excludeTestServices: true })("in `localStorage`", 
   it.effect("old tabs stop their steps for a new worker, but not for a new client, and cannot write afterwards", () =>
     Effect.gen(function* () {
       const site = createServer(async ({ url }, response) => {
-        const script = await bundle("tab.ts", url === "/old" ? "old" : "new", "browser")
+        const script = await bundle("lockOut/tab.ts", url === "/old" ? "old" : "new", "browser")
         response.setHeader("content-type", "text/html; charset=utf-8").end(`<script type="module">${script}</script>`)
       }).listen(0, "127.0.0.1")
       yield* Effect.addFinalizer(() => Effect.sync(() => site.close().closeAllConnections()))
