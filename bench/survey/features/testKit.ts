@@ -39,7 +39,7 @@ export const testKit: Readonly<Record<string, Feature>> = {
       )
   },
 
-  "test kit: crash tests of five steps": {
+  "test kit: crash tests of three steps": {
     journals: ["memory"],
     sizes: { effect: 1, promise: 1 },
     open: (setting) => {
@@ -47,7 +47,7 @@ export const testKit: Readonly<Record<string, Feature>> = {
       return test(
         setting,
         inSequence(setting.size, (n) =>
-          Effect.map(Testing.crashes(order, cartOf(n, 2), optionsFor(2)), (report) => {
+          Effect.map(Testing.crashes(order, cartOf(n), optionsFor(1)), (report) => {
             Testing.assertSurvives(report)
             assert.equal(report.outcome?._tag, "Done")
           })
