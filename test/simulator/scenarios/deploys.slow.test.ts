@@ -6,6 +6,16 @@ import { withStorages } from "../world/storages.ts"
 import { itHolds, itHoldsWithoutLimits, itHoldsWithPayments } from "./holds.ts"
 
 itHolds({
+  "a run stays blocked, and can be cancelled, if two deploys replace its failed reminder": {
+    orders: 2,
+    steps: [{ id: "S2", child: { steps: [{ id: "S2b", remind: true, sharedRate: true }] } }],
+    faults: [{ step: "S2b", by: "reminder" }],
+    acts: [
+      { act: "deploy", change: "moreTimers", of: "S2b" },
+      { act: "deploy", change: "fewerTimers", of: "S2b" }
+    ],
+    retriesAtEnd: true
+  },
   "an undo that covers a new loop does not undo the step of a removed state": {
     steps: [{ id: "S0" }, { id: "S1", undo: true, back: "S0" }],
     orders: 3,
