@@ -64,7 +64,7 @@ const duplicatesAmong = (owner: string, timers: ReadonlyArray<WaitLimit>): Reado
     if (ids.indexOf(ids[index]!) === index) return []
     const where = phase === undefined ? owner : `the phase '${phase}'`
     return name === undefined
-      ? `${where}: a second \`.after\` needs a name, by which waiting runs recognize it after a deploy: pass \`{ name: "…" }\` as its last argument`
+      ? `${where}: a second \`.after\` needs a name, by which waiting runs recognize it after a deploy: pass \`{ name: "…" }\` as its last argument. If a timer may stay in the state, use \`.remind\` for it instead`
       : `${where}: two calls of \`.${isReminder ? "remind" : "after"}\` have the name '${name}'`
   })
 }

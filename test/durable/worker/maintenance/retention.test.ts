@@ -88,7 +88,10 @@ it.live("a running service records its period again after a clean-up script has 
 
 it.each(["done", "undone", "failed", "cancelled"])("`keep.%s` rejects a number without a unit", async (status) => {
   for (const period of [30, 0.5, 30n]) {
-    const [keep, message] = [{ [status]: period } as Keep, `\`keep.${status}\` needs a unit, as in "${period} days"`]
+    const [keep, message] = [
+      { [status]: period } as Keep,
+      `\`keep.${status}\` needs a unit, as in "${period} days" or "${period} millis"`
+    ]
     expect(() => Durable.layer(mail, { keep })).toThrow(message)
     expect(() => Durable.group().add(mail, { keep }).layer()).toThrow(message)
     await expect(open(mail, { journal: MemoryJournal.layer, keep })).rejects.toThrow(message)
