@@ -99,12 +99,20 @@ export class Timeouts {
     const { life } = this.world
     const hasDate = hasPhaseDeadline(life, execution.step)
     if (hasDate && this.world.now < life.phases!) this.world.violate("a phase's deadline came early", runId)
-    const { run, step } = execution
+    const { record, run, step } = execution
+    const hasTimedOut =
+      (step.timeout === "all" || step.timeout === "long") &&
+      !hasBranches(step) &&
+      record
+        .charges()
+        .slice(-1)
+        .some(({ from, to }) => to - from >= timeoutOf(step))
     const limitMillis = hasDate ? life.phases! - run.enteredAt : giveUpMillis
     this.judgeDeadline(
       execution,
       limitMillis,
-      whyTimerEndsRace(this.bank, run, step, run.enteredAt, run.enteredAt + limitMillis)
+      (hasTimedOut && "the state's timeout had discarded the answer") ||
+        whyTimerEndsRace(this.bank, run, step, run.enteredAt, run.enteredAt + limitMillis)
     )
   }
 

@@ -2,6 +2,12 @@
 import { itHolds, itHoldsWithPayments } from "./holds.ts"
 
 itHolds({
+  "a deadline ends a state that has timed out, if an outage keeps its catch from starting": {
+    steps: [{ id: "S0", timeout: "all", catch: "next", giveUp: "refuse" }],
+    faults: [{ step: "S0", how: "late" }],
+    events: [{ act: "outage", down: 100000, step: "S0" }],
+    phases: 40000
+  },
   "a step that was undone leaves the history with its records, if the run keeps few visits": {
     steps: [{ id: "S1", undo: true, catch: "next" }, { id: "S2" }, { id: "S3", date: true }],
     keepVisits: true,
