@@ -57,7 +57,7 @@ export class Pauses {
     if (root.status === "paused" || root.enteredAt > pausedAt + newsMillis) return undefined
     if (
       world.warnings.some(
-        ({ at, text }) => at >= pausedAt && text.startsWith(`Run '${root.id}' `) && text.includes("cannot pause")
+        ({ at, text }) => at >= pausedAt && text.startsWith(`Run '${root.id}' `) && text.includes("has not paused")
       )
     )
       return "the engine warned that the run goes on"
