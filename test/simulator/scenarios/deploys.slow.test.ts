@@ -6,6 +6,12 @@ import { withStorages } from "../world/storages.ts"
 import { itHolds, itHoldsWithoutLimits, itHoldsWithPayments } from "./holds.ts"
 
 itHolds({
+  "a run stays blocked, and can be cancelled, if a migration changes its unnamed items": {
+    steps: [{ id: "S0", kind: "forEach" }],
+    faults: [{ step: "S0" }],
+    acts: [{ act: "deploy", change: "rowField", of: "S0" }],
+    retriesAtEnd: true
+  },
   "a run stays blocked, and can be cancelled, if two deploys replace its failed reminder": {
     orders: 2,
     steps: [{ id: "S2", child: { steps: [{ id: "S2b", remind: true, sharedRate: true }] } }],
