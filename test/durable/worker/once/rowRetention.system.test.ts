@@ -5,6 +5,7 @@ import { Effect, Exit, Latch, Layer, Redacted, Schedule, Scope } from "effect"
 import { SqlClient } from "effect/sql"
 import { TestClock } from "effect/testing"
 import * as Durable from "sluice/durable"
+import * as PostgresJournal from "sluice/durable/postgres"
 import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import type { Journal } from "../../../../src/durable/journal/Journal.ts"
 import { inMemoryLayer } from "../../../support/bothWays.ts"
@@ -143,4 +144,4 @@ it.effect("`Durable.once` retries its transaction if the journal does not respon
 )
 
 describeRecords("PostgreSQL", inServer)
-describeRetention("PostgreSQL", inServerLive)
+describeRetention("PostgreSQL", Layer.provideMerge(PostgresJournal.layer(), inServerLive))

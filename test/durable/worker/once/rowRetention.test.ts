@@ -4,8 +4,10 @@ import { Effect, Fiber, Layer, Schema } from "effect"
 import { SqlClient } from "effect/sql"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
+import * as SqliteJournal from "sluice/durable/sqlite"
 import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import type { Journal } from "../../../../src/durable/journal/Journal.ts"
+import { newFile } from "../../files.ts"
 import { begin, booked, describeRecords, describeRetention, inFile, newHalt, withAccount } from "./rowRetention.ts"
 
 // Before committing, `Durable.once` reads the journal to check that this process still owns the run.
@@ -61,4 +63,5 @@ it.live.each(["stays", "leaves"])(
 )
 
 describeRecords("SQLite", inFile)
-describeRetention("SQLite", inFile)
+const inOtherFile = Layer.unwrap(Effect.map(newFile, (filename) => SqliteJournal.layer({ filename })))
+describeRetention("SQLite", Layer.merge(inFile, inOtherFile))

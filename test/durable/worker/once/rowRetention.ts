@@ -2,14 +2,12 @@
  * `Durable.once` records each transaction in the table `sluice_once`. These tests check when those rows are deleted,
  * and that a step's SQL is still written only once.
  */
-import { PgClient } from "@effect/sql-pg"
 import { assert, describe, it } from "@effect/vitest"
-import { type Duration, Effect, Fiber, Latch, Layer, Option, Schedule, Schema } from "effect"
+import { Context, type Duration, Effect, Fiber, Latch, Layer, Schedule, Schema } from "effect"
 import { SqlClient } from "effect/sql"
 import { TestClock } from "effect/testing"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import * as PostgresJournal from "sluice/durable/postgres"
 import * as SqliteJournal from "sluice/durable/sqlite"
 import type { ServiceOf } from "sluice/types"
 import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
@@ -62,7 +60,7 @@ export const inFile = Layer.unwrap(Effect.map(newFile, (filename) => SqliteJourn
 
 /** Provides a database with an empty `account` table. */
 export const withAccount =
-  (database: Layer.Layer<SqlClient.SqlClient, unknown>) =>
+  <Services = never>(database: Layer.Layer<SqlClient.SqlClient | Services, unknown>) =>
   <A, E, R>(test: Effect.Effect<A, E, R>) =>
     Effect.forEach(
       ["drop table if exists sluice_once", "drop table if exists account", "create table account (cents integer)"],
@@ -139,15 +137,14 @@ export const payoutWith = (after: Effect.Effect<unknown>) =>
     })
   })
 
-export const describeRetention = (name: string, database: Layer.Layer<SqlClient.SqlClient, unknown>) =>
+export const describeRetention = (
+  name: string,
+  database: Layer.Layer<SqlClient.SqlClient | Durable.Journal, unknown>
+) =>
   describe(`retention (database: ${name})`, () => {
     it.live("the rows of a deleted run are deleted too, and those of another run stay", () =>
       Effect.gen(function* () {
-        const client = yield* Effect.serviceOption(PgClient.PgClient)
-        const journal = Option.isNone(client)
-          ? SqliteJournal.layer({ filename: yield* newFile })
-          : Layer.provide(PostgresJournal.layer(), Layer.succeed(PgClient.PgClient, client.value))
-        const services = yield* Layer.build(journal)
+        const services = Context.make(Durable.Journal, yield* Durable.Journal)
         const serve = <A, E>(
           keep: Duration.Input,
           act: Effect.Effect<A, E, ServiceOf<typeof Payout> | SqlClient.SqlClient>
