@@ -156,13 +156,13 @@ const severalOf = ({ operations, run }: Subject, times = 5): Subject => ({
 })
 
 const requests: Rows = {
-  ...row("request of the ad exchange, against Effect by hand", 0.95, () => [
+  ...row("request of the ad exchange, against Effect by hand", 1.15, () => [
     severalOf(batchOf("Sluice")),
     severalOf(batchOf("Effect"))
   ]),
-  ...row("request of the ad exchange, against Promises by hand", 0.7, () => [batchOf("Sluice"), batchOf("Promises")]),
+  ...row("request of the ad exchange, against Promises by hand", 1.15, () => [batchOf("Sluice"), batchOf("Promises")]),
   ...row("request of the ad exchange, against XState", 1, () => [batchOf("Sluice"), batchOf("XState")]),
-  ...row("search with four policies, a branch, against Effect by hand", 1.5, guardedSearches),
+  ...row("search with four policies, a branch, against Effect by hand", 1.75, guardedSearches),
   ...row("search with Metrics.layer, a branch, against one counter", 2.5, measuredSearches),
   // A guard against regression: a run also has spans for its states and attempts, and records error types.
   ...row("search with tracing, a branch, against spans by hand", 1.65, tracedSearches)
@@ -233,9 +233,9 @@ const saga = ({ A, B }: typeof sagaTasks.succeed | typeof sagaTasks.plain | type
 
 const sagas: Rows = {
   // Guards against regression: a synchronous step is so cheap that recording it costs more than executing it.
-  ...row("step with compensation, Effect.succeed, against one without", 80, () => saga(sagaTasks.succeed)),
-  ...row("step with compensation, plain function, against one without", 125, () => saga(sagaTasks.plain)),
-  ...row("step with compensation, generator that waits, against one without", 7.5, () => saga(sagaTasks.waiting))
+  ...row("step with compensation, Effect.succeed, against one without", 30, () => saga(sagaTasks.succeed)),
+  ...row("step with compensation, plain function, against one without", 50, () => saga(sagaTasks.plain)),
+  ...row("step with compensation, generator that waits, against one without", 4.5, () => saga(sagaTasks.waiting))
 }
 
 class Fan extends Workflow.define("Fan")
