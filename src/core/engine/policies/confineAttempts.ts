@@ -3,7 +3,7 @@
  * would go on while the run is in its next state, and its undo would then get that state's key.
  */
 import { Cause, Effect, Exit, Fiber } from "effect"
-import { type AnyFiber, mayHaveMoreToDo } from "../../base/effectInternals.ts"
+import type { AnyFiber } from "../../base/effectInternals.ts"
 import type { AnyEffect } from "../../graph/HandlerSpec.ts"
 
 /** When the guard ends, interrupts the attempts that are still running, and waits for them. Later starts do nothing. */
@@ -17,11 +17,8 @@ export const confineAttempts = (attempt: AnyEffect, applyGuard: (work: AnyEffect
       fiber.addObserver(() => running.delete(fiber))
       return attempt
     })
-    const work = Effect.withFiber((fiber) => {
-      if (fiber === guardFiber && !hasEnded) return attempt
-      // We must not interrupt a fiber that has more to do than this attempt, as a worker of a pool does.
-      return mayHaveMoreToDo(fiber) ? inOwnFiber(tracked) : tracked
-    })
+    // Any other fiber may have more to do than this attempt, as a worker of a pool does, so we must not interrupt it.
+    const work = Effect.withFiber((fiber) => (fiber === guardFiber && !hasEnded ? attempt : inOwnFiber(tracked)))
     return Effect.onExitPrimitive(applyGuard(work), () => {
       hasEnded = true
       return running.size === 0 ? undefined : stopAll([...running])
