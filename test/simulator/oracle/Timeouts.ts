@@ -112,7 +112,9 @@ export class Timeouts {
       execution,
       limitMillis,
       (hasTimedOut && "the state's timeout had discarded the answer") ||
-        whyTimerEndsRace(this.bank, run, step, run.enteredAt, run.enteredAt + limitMillis)
+        whyTimerEndsRace(this.bank, run, step, run.enteredAt, run.enteredAt + limitMillis) ||
+        // A slow journal postpones the timer, and the losers' undos too.
+        whyTimerEndsRace(this.bank, run, step, run.enteredAt, this.world.now)
     )
   }
 

@@ -164,3 +164,12 @@ it("a race keeps its winner, although a slow loser outlasts the join's timeout",
   })
   expect(ledger.filter((line) => line.endsWith("is paid"))).toEqual(["o-1/S0:/1 to first is paid"])
 })
+
+it("a timer that a slow journal has postponed refunds the winners, if it ends a race during a slow undo", async () => {
+  const { ledger } = await played({
+    steps: [{ id: "S0", kind: "split", undo: true, join: "atLeast", giveUp: "refuse" }],
+    faults: [{ step: "S0", part: 2, how: "slow", refund: true }],
+    events: [{ act: "slowAnswer", down: 45_000, step: "S0", on: "answer" }]
+  })
+  expect(ledger.filter((line) => line.endsWith("is refunded"))).toHaveLength(3)
+})
