@@ -249,7 +249,7 @@ describe("Sluice installed from its npm tarball", () => {
       [
         "the options of a workflow",
         "Import.implement(handlers, { | })",
-        ["check", "except", "hold", "onFailure", "policy", "rollback", "telemetry"]
+        ["check", "except", "hold", "policy", "telemetry"]
       ],
       [
         "a tag of the shared policy",
@@ -269,7 +269,11 @@ describe("Sluice installed from its npm tarball", () => {
       ["a durable definition", 'Workflow.durable("A", { | })', ["timeout", "version"]],
       ["a durable handler", `${rent}Rent.task("Collect", ({ to }) => to.|)`, ["Collected", "Owed"]],
       ["a durable run", `${rent}Rent.task("Collect", ({ run }) => run.|)`, ["id", "idempotencyKey"]],
-      ["an undo", `${collect}.undo(({ | }) => {})`, ["abortSignal", "cause", "input", "run", "store"]],
+      [
+        "an undo",
+        `${collect}.undo(({ | }) => {})`,
+        ["abortSignal", "cause", "input", "payload", "result", "run", "store"]
+      ],
       ["the options of an undo", `${collect}.undo(() => {}, { | })`, ["grace", "retry", "timeout"]],
       ["the branches of an undo", `${rent}Rent.split("Collect", { a: () => 1, b: () => 2 }).undo({ | })`, ["a", "b"]],
       [
@@ -335,7 +339,7 @@ describe("Sluice installed from its npm tarball", () => {
       [
         "the target that a timer adds to a wait",
         `const lim|ited = ${waiting}.after("1 day", ({ to }) => to.Cancelled(""))`,
-        'const limited: Task<typeof Purchase, "Review", "Cancelled" | "Track", never, never, OwnWork<never>>'
+        'const limited: Task<typeof Purchase, "Review", "Cancelled" | "Track", never, never, OwnWork<never>> & Listening'
       ],
       [
         "a call with the child's errors and service",
@@ -343,7 +347,7 @@ describe("Sluice installed from its npm tarball", () => {
           Paid: ({ result, to }) => to.Done(result.receipt),
           Declined: ({ to }) => to.Rest()
         }))`,
-        'const calling: Task<typeof Purchase, "Pay", "Done" | "Rest", Refused, Payment, OwnWork<Refused>>'
+        'const calling: Task<typeof Purchase, "Pay", "Done" | "Rest", Refused, Payment, OwnWork<ChildCall | Refused>>'
       ]
     ])
   )("hovering shows %s", async (_, source, text) => {
