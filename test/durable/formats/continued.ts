@@ -3,10 +3,7 @@ import * as Durable from "sluice/durable"
 import { Journal } from "../../../src/durable/journal/Journal.ts"
 import { service } from "./names/service.ts"
 
-/** Number of the last stored message. Later ones have other numbers in a server than in a file. */
-const lastMessage = 16
-
-const withoutNewNumber = (request: string): string =>
+const withoutNewNumber = (request: string, lastMessage: number): string =>
   request.replace(/signal\/(\d+)/, (stored, n) => (Number(n) > lastMessage ? "signal/new" : stored))
 
 export const quietly = Effect.provide(Logger.layer([]))
@@ -20,9 +17,10 @@ export const workUntilIdle = <A, E, R>(live: Layer.Layer<A, E, R>) =>
 
 /**
  * Continues the stored runs, and describes the end of each, followed by its requests. `~` stands for exactly the text with which the
- * keys of that run have begun before.
+ * keys of that run have begun before. The messages after the stored `lastMessage` have other numbers in a server than in a file, and so
+ * appear as `new`.
  */
-export const continuedBy = <E, R>(resume: Effect.Effect<void, E, R>) =>
+export const continuedBy = <E, R>(resume: Effect.Effect<void, E, R>, lastMessage = 16) =>
   Effect.gen(function* () {
     const journal = yield* Journal
     const all = journal.list({}, undefined, 1000)
@@ -33,7 +31,7 @@ export const continuedBy = <E, R>(resume: Effect.Effect<void, E, R>) =>
       const { status, visit } = (yield* journal.find(workflow, id))!
       const own = service.requests.filter((request) => request.startsWith(`${id}/`))
       lines.push(`${id.slice(0, 30)}: ${status} at ${visit.place} ${visit.payload}`)
-      lines.push(...own.map((request) => `  ${withoutNewNumber(request.replaceAll(origin!, "~"))}`).sort())
+      lines.push(...own.map((request) => `  ${withoutNewNumber(request.replaceAll(origin!, "~"), lastMessage)}`).sort())
     }
     return lines
   }).pipe(quietly)

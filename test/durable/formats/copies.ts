@@ -11,7 +11,7 @@ import { upgradeFile } from "../../../src/durable/backends/sqlite/tables.ts"
 import { Journal } from "../../../src/durable/journal/Journal.ts"
 import { newFile } from "../files.ts"
 import { connect } from "../postgres.ts"
-import { type Stored, savedFrom } from "./manifest.ts"
+import { formatOf, formatOfRuns, type Stored, savedFrom } from "./manifest.ts"
 
 const pathOf = (name: string, ending: "db" | "sql" | "storage" | "object.sql") =>
   join(import.meta.dirname, "journals", `${name}.${ending}`)
@@ -79,19 +79,22 @@ export const inServer = (stored: Stored, age: Duration.Input, url: string, name 
     yield* server`create database ${server(name)}`
     const client = PgClient.layer({ url: Redacted.make(url.replace(/[^/]+$/, name)) })
     const statements = textOf(stored, age, "sql").split("\n--\n")
+    // A new server gives the killed process a whole new lease, which a short call of `Durable.work` would not outlast.
+    if (formatOf(stored) >= 8) statements.push("update sluice.sluice_process set is_leased = true, beats_every = 1")
     yield* PgClient.PgClient.use((sql) =>
       sql.withTransaction(Effect.forEach(statements, (statement) => sql.unsafe(statement), { discard: true }))
     ).pipe(Effect.provide(client))
     return Layer.provideMerge(upgraded(PostgresJournal.layer()), client)
   })
 
-/** The cases of a test that runs on each journal of a folder, in both databases. Each has a label, a copy and the saved file. */
+/** The cases of a test that runs on each journal of a folder, in both databases. Each has a label, a copy, the saved file and the format of its runs. */
 export const copiesFrom = (folder: string, age: Duration.Input, server: () => { readonly url: string }) =>
   savedFrom(folder).flatMap((stored) => [
-    [`SQLite, fixture: ${stored.name}`, inFile(stored, age), pathOf(stored.name, "db")] as const,
+    [`SQLite, fixture: ${stored.name}`, inFile(stored, age), pathOf(stored.name, "db"), formatOfRuns(stored)] as const,
     [
       `PostgreSQL, fixture: ${stored.name}`,
       Effect.suspend(() => inServer(stored, age, server().url)),
-      pathOf(stored.name, "sql")
+      pathOf(stored.name, "sql"),
+      formatOfRuns(stored)
     ] as const
   ])

@@ -34,7 +34,10 @@ const refusal = { _tag: "RunNotReady", needs: expect.stringContaining("`retry` n
 const statesOf = (visits: ReadonlyArray<{ readonly state?: string | undefined }>) =>
   visits.map(({ state }) => state).join(" ")
 
-describe.each(copiesFrom("names", age, server))("database: %s", (_, copy) => {
+/** Since format 8, the failures of these workflows block their runs. `records/` has the ended runs of later formats. */
+const endedCopiesFrom = (folder: string) => copiesFrom(folder, age, server).filter(([, , , format]) => format < 8)
+
+describe.each(endedCopiesFrom("names"))("database: %s", (_, copy) => {
   it.live("a failed run keeps its history and failure, cannot be retried, and its fork gets new keys", () =>
     Effect.gen(function* () {
       const checking = Effect.gen(function* () {
@@ -82,7 +85,7 @@ describe.each(copiesFrom("names", age, server))("database: %s", (_, copy) => {
   )
 })
 
-describe.each(copiesFrom("marks", age, server))("database: %s", (_, copy) => {
+describe.each(endedCopiesFrom("marks"))("database: %s", (_, copy) => {
   it.live("a failed and a terminated run keep their histories, cannot be retried, and their forks get new keys", () =>
     Effect.gen(function* () {
       const checking = Effect.gen(function* () {

@@ -1,6 +1,6 @@
 /**
  * A process that leaves runs behind in each way in which they can stand, in the file or the server that it is given: it kills itself while
- * some are at work. `write.ts` starts it.
+ * some are at work. `write.ts` starts it, and passes `--continue` if the journal already has the runs.
  */
 import { Effect, Layer } from "effect"
 import * as approvals from "./approvals.ts"
@@ -10,7 +10,9 @@ import { asked } from "./partner.ts"
 import { journalAt } from "./place.ts"
 import * as trips from "./trips.ts"
 
-await Effect.all([orders.start, trips.start, approvals.start, chats.start]).pipe(
+const starts = process.argv.includes("--continue") ? [] : [orders.start, trips.start, approvals.start, chats.start]
+
+await Effect.all(starts).pipe(
   // Long enough for all that the runs do until they stand.
   Effect.andThen(Effect.sleep("3 seconds")),
   Effect.andThen(

@@ -11,6 +11,8 @@ export interface Stored {
   readonly name: string
   /** The folder whose `runs.ts` left the runs. Without one, `leave.ts` left them. */
   readonly folder?: string | undefined
+  /** The earlier journal that the release upgraded and continued, if it did not start these runs itself. */
+  readonly from?: string | undefined
   /** When the files for SQLite and PostgreSQL were written. */
   readonly written: string
   /** When the files for browser storage and a Durable Object were written, if that differs. */
@@ -28,6 +30,12 @@ export const savedFrom = (folder: string | undefined): ReadonlyArray<Stored> => 
   if (journals.length === 0) throw new Error(`No journal was saved from \`${folder}\`. Save one with \`write.ts\``)
   return journals
 }
+
+/** The format of a journal's tables, which its name begins with. */
+export const formatOf = ({ name }: Pick<Stored, "name">): number => Number(name.split("-")[1])
+
+/** The format in which a journal's runs began, which decides their keys. */
+export const formatOfRuns = ({ from, name }: Stored): number => formatOf({ name: from ?? name })
 
 export const savedAs = (name: string): Stored => {
   const journal = manifest.find((stored) => stored.name === name)

@@ -4,22 +4,23 @@ import { Effect } from "effect"
 import { hasSystem, local, system } from "../../support/shares.ts"
 import { serverOfTests } from "../postgres.ts"
 import { inFile, inServer, inStorage, textOf } from "./copies.ts"
-import { savedAs, savedFrom } from "./manifest.ts"
+import { formatOf, type Stored, savedAs, savedFrom } from "./manifest.ts"
 import { outcomes } from "./situations/outcomes.ts"
 import { outcomeOf, situations } from "./situations/runs.ts"
 import { startObject } from "./withObject.ts"
 
 const fixtures = savedFrom("situations")
-const newest = fixtures.at(-1)!
+const newest = [fixtures.findLast((stored) => formatOf(stored) === 7)!, fixtures.at(-1)!]
 const age = "25 days"
 
-const expectOutcomes = Effect.gen(function* () {
-  for (const { name } of situations) expect.soft(yield* outcomeOf(name), name).toEqual(outcomes[name])
-})
+const situationsIn = (stored: Stored) => situations.filter(({ leave }) => formatOf(stored) < 8 || leave !== undefined)
 
-// `npm test` runs only the newest fixture.
-describe.each(hasSystem ? fixtures : [newest])("runs from an earlier Sluice release (fixture: $name)", (stored) => {
-  const share = stored === newest ? local : system
+// `npm test` runs only the newest fixture, and the last one that has every situation.
+describe.each(hasSystem ? fixtures : newest)("runs from an earlier Sluice release (fixture: $name)", (stored) => {
+  const share = newest.includes(stored) ? local : system
+  const expectOutcomes = Effect.gen(function* () {
+    for (const { name } of situationsIn(stored)) expect.soft(yield* outcomeOf(name), name).toEqual(outcomes[name])
+  })
 
   share.it.live("in SQLite, the runs resume with the expected requests, keys and outcomes", () =>
     Effect.flatMap(inFile(stored, age), (copy) => Effect.provide(expectOutcomes, copy))
@@ -39,7 +40,8 @@ describe.each(hasSystem ? fixtures : [newest])("runs from an earlier Sluice rele
   system.it("in a Durable Object, the runs resume with the expected requests, keys and outcomes", async () => {
     await using object = await startObject()
     await object.call("query", textOf(stored, age, "object.sql"))
-    for (const { name } of situations) expect.soft(await object.call("outcomeOf", name), name).toEqual(outcomes[name])
+    for (const { name } of situationsIn(stored))
+      expect.soft(await object.call("outcomeOf", name), name).toEqual(outcomes[name])
   })
 })
 

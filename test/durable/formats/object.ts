@@ -7,7 +7,10 @@ import { continuedBy, quietly } from "./continued.ts"
 import { readEveryRun } from "./inFlight/play.ts"
 import { finishWithoutSql } from "./inFlight/workflows.ts"
 import * as marks from "./marks/runs.ts"
+import * as records from "./records/runs.ts"
 import * as situations from "./situations/runs.ts"
+
+const folders: Readonly<Record<string, Pick<typeof situations, "leave">>> = { marks, records, situations }
 
 const methodsOf = (storage: ObjectStorage) => {
   // Nothing closes the scope: the process is killed.
@@ -19,11 +22,12 @@ const methodsOf = (storage: ObjectStorage) => {
     )
   return {
     query: (text: string) => storage.sql.exec(text).toArray(),
-    leave: (folder: string) => run(folder === "marks" ? marks.leave : situations.leave),
-    continueMarks: () => run(continuedBy(marks.resume)),
+    leave: (folder: string) => run(folders[folder]!.leave),
+    continueMarks: (format: string) => run(continuedBy(marks.resume(Number(format)))),
     readEveryRun: () => run(readEveryRun),
     finishInFlight: () => run(quietly(finishWithoutSql())),
-    outcomeOf: (name: string) => run(situations.outcomeOf(name))
+    outcomeOf: (name: string) => run(situations.outcomeOf(name)),
+    outcomeOfRecord: (name: string) => run(records.outcomeOf(name))
   }
 }
 

@@ -26,15 +26,13 @@ import { newFile } from "../files.ts"
 import { newRun } from "../journal/journal.ts"
 import { connect, openIn, serverOfTests, until } from "../postgres.ts"
 import { type Database, fileWith, serverWith } from "./databases.ts"
-import { manifest, type Stored } from "./manifest.ts"
+import { formatOf, manifest, type Stored } from "./manifest.ts"
 import * as orders from "./orders.ts"
 import { journalAt } from "./place.ts"
 
 vi.setConfig({ testTimeout: 120_000 })
 
 const server = serverOfTests()
-
-const formatOf = ({ name }: Stored): number => Number(name.split("-")[1])
 
 /** Format 7 has many journals with the same tables, so two stand for the rest. */
 const older = manifest.filter(

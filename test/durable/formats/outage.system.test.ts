@@ -10,7 +10,7 @@ const server = serverOfTests()
 
 it.live.each(copiesFrom("outage", "25 days", server))(
   "runs saved in an outage keep their keys, a parked split its attempts, and a catch its child's failure (database: %s)",
-  ([, copy]) =>
+  ([, copy, , format]) =>
     Effect.gen(function* () {
       const requests: Array<string> = []
       const workers = workersWith((what, key) =>
@@ -35,7 +35,7 @@ it.live.each(copiesFrom("outage", "25 days", server))(
         expect(requests.toSorted()).toEqual([
           `book: ${p}/0/1.carrier`,
           `book: ${q}/0/1.carrier`,
-          `remind: ${b}/0/1.ada`,
+          `remind: ${b}/0/1.ada${format < 8 ? "" : "/catch"}`,
           `send: ${n}/0`
         ])
       })

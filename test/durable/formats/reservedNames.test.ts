@@ -10,7 +10,7 @@ import * as journalNames from "../../../src/durable/journal/storedNames.ts"
 /** The stored rows, and the keys under which their runs continue. */
 const stored = readdirSync(import.meta.dirname, { encoding: "utf8", recursive: true })
   .filter((file) =>
-    /-(names|marks|situations|joins|blocks|timeouts|catches|late|stops|reasons)\.sql$|\.txt$/.test(file)
+    /-(names|marks|situations|joins|blocks|timeouts|catches|late|stops|reasons|records)\.sql$|\.txt$/.test(file)
   )
   .flatMap((file) => readFileSync(join(import.meta.dirname, file), "utf8").match(/^(INSERT| {2}~).*/gm) ?? [])
   .join("\n")
@@ -24,22 +24,8 @@ const namesOf = (value: unknown): ReadonlyArray<string> => {
 const isStored = (name: string): boolean =>
   new RegExp(`['"/]${name.replaceAll(".", "\\.").replaceAll("*", "[^']{1,60}")}`).test(stored)
 
-/** No release has stored these names yet. The journals of the next one must have them, and this list then becomes empty. */
-const unreleased = [
-  "handler * *",
-  "replaced ",
-  "!input ",
-  "codec of *",
-  "receipts of forms",
-  "retention of *",
-  "grace/*/*",
-  "run/timeout/own",
-  "run/timeout/renewal",
-  "deferred cancellation",
-  "signals left over",
-  "forked from",
-  "revocable changes"
-]
+/** List a new name here, with `*` for its arguments, until the next release saves a journal that has it. */
+const unreleased: ReadonlyArray<string> = []
 
 it("the sample journals contain examples of the names that Sluice reserves for its own records", () => {
   const all = {

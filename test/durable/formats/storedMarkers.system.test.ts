@@ -6,16 +6,15 @@ import { serverOfTests } from "../postgres.ts"
 import { continuedBy } from "./continued.ts"
 import { inFile, inServer, inStorage, textOf, upgradedCopyOf } from "./copies.ts"
 import { readLedger, staying } from "./ledgers.ts"
-import { savedAs, savedFrom } from "./manifest.ts"
-import { resume, resumeWithUndos } from "./marks/runs.ts"
+import { formatOf, type Stored, savedAs, savedFrom } from "./manifest.ts"
+import { resume } from "./marks/runs.ts"
 import { journalAt } from "./place.ts"
 import { startObject } from "./withObject.ts"
 
 const age = "25 days"
-const continued = continuedBy(resume)
 
 /** What 0.2.0 does when it resumes these runs. */
-const expected = readLedger("marks/continued.txt", {
+const expectedOfFormat7 = readLedger("marks/continued.txt", {
   // The ledger retries these runs, which have ended.
   failed: staying("failed at Ship"),
   terminated: staying("cancelled at Call"),
@@ -26,7 +25,14 @@ const expected = readLedger("marks/continued.txt", {
   "child-abab": staying("blocked at Child")
 })
 
+/** What 0.13.0 does with its own runs. They have stored their lists, so a changed list no longer blocks them. */
+const expectedOfFormat8 = readLedger("marks/continued-8.txt", {})
+
+const expectedOf = (stored: Stored) => (formatOf(stored) < 8 ? expectedOfFormat7 : expectedOfFormat8)
+
 describe.each(savedFrom("marks"))("unfinished runs from an earlier release (fixture: $name)", (stored) => {
+  const continued = continuedBy(resume(formatOf(stored)))
+  const expected = expectedOf(stored)
   const server = serverOfTests()
   it.live.each([
     ["SQLite", inFile(stored, age)],
@@ -46,16 +52,17 @@ describe.each(savedFrom("marks"))("unfinished runs from an earlier release (fixt
   it("the runs resume from a Durable Object's storage without repeating a side effect", async () => {
     await using object = await startObject()
     await object.call("query", textOf(stored, age, "object.sql"))
-    expect(await object.call("continueMarks")).toEqual(expected)
+    expect(await object.call("continueMarks", String(formatOf(stored)))).toEqual(expected)
   })
 })
 
 // An item that had only started has no row if it had no undo or a plain `.compensate`, whatever its handler is today.
 it.live.each(savedFrom("marks"))(
-  "a changed list still blocks if its items now have an undo (fixture: $name)",
+  "a changed list has the same outcome if its items now have an undo (fixture: $name)",
   (stored) =>
     Effect.gen(function* () {
-      expect(yield* Effect.provide(continuedBy(resumeWithUndos), yield* inFile(stored, age))).toEqual(expected)
+      const continued = continuedBy(resume(formatOf(stored), true))
+      expect(yield* Effect.provide(continued, yield* inFile(stored, age))).toEqual(expectedOf(stored))
     }).pipe(Effect.scoped)
 )
 
@@ -73,6 +80,6 @@ it.live.each(["/item.", "/value.", "/sample ", "/equal.", "signals behind"])(
       ])
         db.prepare(`update sluice_${table} set ${column} = replace(${column}, ?, '/unknown')`).run(mark)
       db.close()
-      expect(yield* Effect.provide(continued, journalAt(filename))).not.toEqual(expected)
+      expect(yield* Effect.provide(continuedBy(resume(7)), journalAt(filename))).not.toEqual(expectedOfFormat7)
     }).pipe(Effect.scoped)
 )

@@ -11,8 +11,8 @@ import { record, savedAs } from "./manifest.ts"
 import { startObject } from "./withObject.ts"
 
 const [name, folder] = process.argv.slice(2)
-if (name === undefined || (folder !== "marks" && folder !== "situations"))
-  throw new Error("Name the files, and then `marks` or `situations`")
+if (name === undefined || (folder !== "marks" && folder !== "records" && folder !== "situations"))
+  throw new Error("Name the files, and then `marks`, `records` or `situations`")
 const stored = savedAs(name)
 
 /** Long enough for the writes that follow the last request. */

@@ -53,7 +53,9 @@ export const leave = Effect.gen(function* () {
   Error.stackTraceLimit = 0
   const workers = workersWith((what, key) => {
     console.log(what, key)
-    return what === "refund" ? Effect.fail("down") : Effect.void
+    if (what !== "refund") return Effect.void
+    // The child that times out is cancelled immediately, so it only stays unfinished if its refund hangs.
+    return key.startsWith("tour/") ? Effect.never : Effect.fail("down")
   })
   const starting = Effect.gen(function* () {
     yield* Durable.start(Trip, undefined, { id: "trip" })

@@ -50,11 +50,12 @@ export const leave = Effect.gen(function* () {
   yield* Effect.flatMap(bookings.signal, untilHanging)
 }).pipe(Effect.provide(clients))
 
-/** Continues the runs until none is due. */
-export const resume = Effect.gen(function* () {
-  yield* begin(false)
-  yield* Effect.all([waits.resume, accounts.resume, children.resume])
-  yield* work
-  yield* Effect.andThen(children.cancelBlocked, work)
-  yield* repairs.decide
-}).pipe(Effect.provide(clients))
+/** Continues the runs that were saved in `format`, until none is due. */
+export const resume = (format: number) =>
+  Effect.gen(function* () {
+    yield* begin(false)
+    yield* Effect.all([waits.resume, accounts.resume, children.resume])
+    yield* work
+    yield* Effect.andThen(children.cancelBlocked, work)
+    if (format < 8) yield* repairs.decide
+  }).pipe(Effect.provide(clients))

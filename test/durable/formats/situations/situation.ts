@@ -1,8 +1,9 @@
 /** What the situations share. Each has workflows of its own, so a test can continue it alone. */
 import { Effect, Schema, type Scope } from "effect"
 import { Workflow } from "sluice"
-import type * as Durable from "sluice/durable"
-import { immediately, refuse, request } from "../names/service.ts"
+import * as Durable from "sluice/durable"
+import { quietly } from "../continued.ts"
+import { immediately, refuse, request, service, setDown } from "../names/service.ts"
 
 export interface Situation {
   /** Name of its workflow, and id of its run. Those of its further runs begin with it. */
@@ -39,3 +40,29 @@ export const orderNamed = (name: string, amount: () => number = () => 1, final =
   }
   return { Order, usual, untilGo: Order.wait("Ship", { Go: ({ to }) => to.Done() }) }
 }
+
+/** Returns the beginning of the reason for a block, or the errors of Sluice within a failure. */
+const summaryOf = (status: string, reason = ""): string => {
+  if (status === "blocked") return reason.split(/[,.] /)[0]!
+  return [...new Set(reason.match(/CompensationFailed|RunCancelled|The fork '.+?' needs this step/g))].sort().join(", ")
+}
+
+/**
+ * Continues a situation. Returns its answer, its requests in their order, and the ends of its runs. `~` stands for exactly the text with
+ * which its keys have begun before.
+ */
+export const outcomeAmong = Effect.fnUntraced(function* (situations: ReadonlyArray<Situation>, name: string) {
+  const journal = yield* Durable.Journal
+  const runs = Effect.map(journal.list({ idPrefix: name }, undefined, 100), (runs) => runs.toReversed())
+  const origin = (yield* runs)[0]!.origin!.split("/", 2).join("/")
+  service.isLeaving = false
+  service.requests = []
+  yield* setDown()
+  const answer = yield* situations.find((situation) => situation.name === name)!.resume
+  const ends = (yield* runs).map(({ id, reason, status, visit }) =>
+    [`${id} is ${status} at ${visit.place}`, summaryOf(status, reason)].filter(Boolean).join(": ")
+  )
+  return [...(answer ? [`answer: ${answer.split(". ")[0]}`] : []), ...service.requests, ...ends].map((line) =>
+    line.replaceAll(origin, "~").replace(/-fork\/[0-9a-z]{8}/g, "-fork")
+  )
+}, quietly)
