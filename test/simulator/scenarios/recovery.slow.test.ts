@@ -8,6 +8,13 @@ import { withStorages } from "../world/storages.ts"
 import { itHolds, itHoldsWithoutLimits } from "./holds.ts"
 
 itHolds({
+  "a poison run in its first, final state stays blocked at its deadline, also after a planned start": {
+    steps: [{ id: "S0", final: true }],
+    startAt: true,
+    events: [{ act: "kill", step: "S0" }],
+    poison: true,
+    runTimeout: 30000
+  },
   "a poison run in its first, final state stays blocked at its deadline": {
     steps: [{ id: "S0", sharedRate: true, final: true }],
     twoWorkers: true,

@@ -9,6 +9,7 @@
 import { DateTime, Duration, Effect } from "effect"
 import { logWarning } from "../../../core/engine/logging/logWarning.ts"
 import { sleepUntil } from "../../../core/engine/time/time.ts"
+import { plannedStart } from "../../journal/runStatus.ts"
 import { timeoutMillisOf } from "../../records/metadata.ts"
 import { blockedStatus, describeKeptSlot } from "../claiming/blockedStatus.ts"
 import type { OwnedRun } from "../owned/OwnedRun.ts"
@@ -94,7 +95,9 @@ export class TimeoutBlocks {
     const reason = wasBlocked ? loaded.reason! : `it has timed out after ${timeout} ${obstacle}`
     // As after a failure, final work gets fresh attempts and time limits. The old limits would expire during the block.
     const startsAfresh = visit.isInFinalWork && !wasBlocked
-    const notes = startsAfresh ? visit.checkpointForFailure(false) : loaded.notes
+    // A planned start would hide that the work has begun, once the crash that shows this is forgotten.
+    const dropsPlannedStart = visit.isInFinalWork && plannedStart(loaded) !== undefined
+    const notes = dropsPlannedStart ? undefined : startsAfresh ? visit.checkpointForFailure(false) : loaded.notes
     const resumeStatus = { ...owned.buildStatus("running", { notes }), ...(wasBlocked && { since: loaded.since }) }
     const standing = blockedStatus(graph, loaded, resumeStatus, { kind: "timeout", reason, failsCall })
     // A blocked run would ignore a cancellation that has already arrived. With `isFinal`, the journal rejects the write.

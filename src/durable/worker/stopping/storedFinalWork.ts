@@ -3,26 +3,28 @@ import type { Machine } from "../../../core/engine/visit/Visit.ts"
 import { readListRow } from "../../encoding/listRows.ts"
 import { parseCheckpoint, startLayer } from "../../journal/checkpointData.ts"
 import type { LoadedRun } from "../../journal/Journal.ts"
-import { hasCrashed } from "../../records/crashes.ts"
+import { crashNoticedAt } from "../../records/crashes.ts"
 import { readLastFinalVisit } from "../../records/entries.ts"
 import { partNumbers } from "../../records/parts.ts"
 
 /**
  * No write marks the entry into a run's first state, so there any sign of a start counts. A checkpoint is such a sign,
  * unless its writer knew better. For example, a child may be unloaded just because its parent forbids it to start.
+ * A crash is another sign, unless the run's planned start had not come yet.
  */
-export const hasPassedPointOfNoReturn = (run: LoadedRun): boolean => {
+export const hasPassedPointOfNoReturn = (run: LoadedRun, now: number): boolean => {
   const { notes, visit } = run
   if (visit.seq > 0) return readLastFinalVisit(run) === visit.seq
-  if (notes === undefined) return hasCrashed(run)
   const { begun, isUnstarted, limits } = parseCheckpoint(notes)
-  if (isUnstarted && !hasCrashed(run)) return false
-  return begun > 0 || limits[startLayer] === undefined
+  const crashedAt = crashNoticedAt(run, now)
+  const startsAt = limits[startLayer]
+  if (crashedAt !== undefined) return begun > 0 || startsAt === undefined || startsAt <= crashedAt
+  return notes !== undefined && !isUnstarted && (begun > 0 || startsAt === undefined)
 }
 
-export const isInFinalWork = ({ nodes }: Machine, run: LoadedRun): boolean => {
+export const isInFinalWork = ({ nodes }: Machine, run: LoadedRun, now: number): boolean => {
   const { parts, visit } = run
-  if (!nodes.get(visit.place)?.hasFinalWork || !hasPassedPointOfNoReturn(run)) return false
+  if (!nodes.get(visit.place)?.hasFinalWork || !hasPassedPointOfNoReturn(run, now)) return false
   const firstListRow = parts.find((part) => part.kind === "list" && part.n === partNumbers.list)
   return firstListRow === undefined || !readListRow(firstListRow).isStream
 }

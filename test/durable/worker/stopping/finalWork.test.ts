@@ -261,22 +261,50 @@ describe("a run with final work can still be stopped", () => {
     })
   )
 
-  it.live("but not in a first state whose work a crash has cut off, even if a retry has reset the crash count", () =>
-    playWith(Durable.client(Mail))(function* ({ bank, memory }) {
-      bank.slow.set("mail", 20_000)
-      const mail = Mail.implement({ Send: ({ run, to }) => Effect.as(bank.pay("mail", run), to.Sent()) })
-      const worker = Durable.layer(mail, { maxRecoveries: 0 })
-      yield* Effect.scoped(
-        Effect.gen(function* () {
-          const kill = yield* keepUp(memory, worker)
-          yield* Durable.start(Mail, undefined, { id: "m" })
-          yield* Effect.delay(Effect.sync(kill), "5 seconds")
-          expect(yield* Effect.delay(Durable.get(Mail, "m"), "1 minute")).toMatchObject({ status: "blocked" })
-        })
-      )
-      yield* Effect.all([Durable.retry(Mail, "m"), Durable.cancel(Mail, "m"), boot(worker)])
-      expect(yield* Effect.delay(Durable.get(Mail, "m"), "5 minutes")).toMatchObject({ status: "done" })
-    })
+  it.live.each([
+    ["began immediately", 0, "1 minute"],
+    ["began immediately, and has timed out", 0, "2 days"],
+    ["had a planned start", 60_000, "1 minute"],
+    ["had a planned start, and has timed out", 60_000, "2 days"]
+  ] as const)(
+    "but not in a first state whose work a crash has cut off, even after a retry, if it %s",
+    ([, startsAt, blockedFor]) =>
+      playWith(
+        Durable.client(Mail),
+        "3 days"
+      )(function* ({ bank, memory }) {
+        bank.slow.set("mail", 20_000)
+        const mail = Mail.implement({ Send: ({ run, to }) => Effect.as(bank.pay("mail", run), to.Sent()) })
+        const worker = Durable.layer(mail, { maxRecoveries: 0 })
+        yield* Effect.scoped(
+          Effect.gen(function* () {
+            const kill = yield* keepUp(memory, worker)
+            yield* Durable.start(Mail, undefined, { id: "m", ...(startsAt > 0 && { at: new Date(startsAt) }) })
+            yield* Effect.delay(Effect.sync(kill), startsAt + 5000)
+            expect(yield* Effect.delay(Durable.get(Mail, "m"), blockedFor)).toMatchObject({ status: "blocked" })
+          })
+        )
+        yield* Effect.all([Durable.retry(Mail, "m"), Durable.cancel(Mail, "m"), boot(worker)])
+        expect(yield* Effect.delay(Durable.get(Mail, "m"), "5 minutes")).toMatchObject({ status: "done" })
+      })
+  )
+
+  it.live.each([
+    ["just before", -1000, "cancelled", []],
+    ["after", 5000, "done", ["+mail"]]
+  ] as const)(
+    "in a first state, only if a crash came before its planned start (crash: %s)",
+    ([, offset, status, statement]) =>
+      playWith(Durable.client(Mail))(function* ({ bank, memory }) {
+        bank.slow.set("mail", 20_000)
+        const mail = Mail.implement({ Send: ({ run, to }) => Effect.as(bank.pay("mail", run), to.Sent()) })
+        const kill = yield* keepUp(memory, Durable.layer(mail))
+        yield* Durable.start(Mail, undefined, { id: "m", at: new Date(60_000) })
+        yield* Effect.delay(Effect.sync(kill), 60_000 + offset)
+        yield* Durable.cancel(Mail, "m")
+        expect(yield* Effect.delay(Durable.get(Mail, "m"), "5 minutes")).toMatchObject({ status })
+        expect(bank.statement).toEqual(statement)
+      })
   )
 
   describe("in a first state that was unloaded while a guard delayed its work", () => {
