@@ -13,6 +13,9 @@ import { newsMillis } from "./Stops.ts"
 /** An order is taken to be waiting once the bank has served no request of it for this long. */
 const minWaitMillis = 2000
 
+/** A parent that cannot pause warns after five seconds, because it does not see its children's requests. */
+const maxWarningMillis = 5000 + newsMillis
+
 export class Pauses {
   private readonly world: World
   private readonly network: Network
@@ -46,9 +49,12 @@ export class Pauses {
   private excuseOfChild(root: StoredRun, pausedAt: number, by: Process): Excuse {
     const { at = 0, by: owner } = root.loaded ?? {}
     const isExecuting = root.status === "running" && owner?.isAlive && !owner.isOut && at <= pausedAt
-    return isExecuting && !this.network.mayDelayNews(owner)
-      ? this.excuse(root, pausedAt, by)
-      : "the child of a paused or unloaded parent keeps working"
+    if (!isExecuting || this.network.mayDelayNews(owner))
+      return "the child of a paused or unloaded parent keeps working"
+    return (
+      this.excuse(root, pausedAt, by) ||
+      (this.world.now < pausedAt + maxWarningMillis && "a child keeps working, and its parent may yet warn")
+    )
   }
 
   private excuse(root: StoredRun, pausedAt: number, by: Process): Excuse {

@@ -30,7 +30,7 @@ export const judgeChildren = ({ runs, world }: Business, order: Order): void => 
 
 const hasLeftCall = ({ calledSince, parent }: StoredRun, time: number): boolean =>
   parent!.enteredAt !== calledSince ||
-  parent!.statuses.some(({ at, status }) => at <= time && endedStatuses.has(status))
+  parent!.statuses.some(({ at, status }) => at <= time && (status === "undoing" || endedStatuses.has(status)))
 
 /** Once the runs are idle, the parent of a child that has timed out must have given it up, or need an operator too. */
 export const judgeTimedOutChild = ({ runs, world }: Business, child: LoadedRun): void => {

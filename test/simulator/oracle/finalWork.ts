@@ -41,11 +41,12 @@ export const hasOwnTimeout = ({ localStart, noJournal }: Life, run?: StoredRun):
 
 /**
  * Returns when the run began the final work that it may be doing, or `Infinity`. Only an earlier stop should have
- * prevented that work. A delay or a transition to the same state begins new work.
+ * prevented that work. A delay or a transition to the same state begins new work, unless it is an operator's retry.
  */
-export const finalWorkSince = (life: Life, { delayedUntil, enteredAt, place, previous }: Position): number => {
+export const finalWorkSince = (life: Life, { delayedUntil, enteredAt, isRetry, place, previous }: Position): number => {
   if (!mayHaveFinalWork(life, place)) return Infinity
-  if (delayedUntil !== undefined || previous === undefined || previous.place === place) return delayedUntil ?? enteredAt
+  if (delayedUntil !== undefined || previous === undefined || (previous.place === place && !isRetry))
+    return delayedUntil ?? enteredAt
   return Math.min(enteredAt, finalWorkSince(life, previous))
 }
 

@@ -6,6 +6,14 @@ import { withStorages } from "../world/storages.ts"
 import { itHolds, itHoldsWithoutLimits, itHoldsWithPayments } from "./holds.ts"
 
 itHoldsWithPayments({
+  "a blocked child that has timed out is refunded if its parent was cancelled while no worker ran": {
+    steps: [{ id: "S0", child: { steps: [{ id: "S0a", undo: true, remind: true, refused: true }], expires: true } }],
+    limit: 1,
+    events: [
+      { act: "deploy", change: "fewerTimers", of: "S0a", down: 100_000, step: "S0a" },
+      { act: "cancel", step: "S0", after: 60_200 }
+    ]
+  },
   "a parent that is paused during a shutdown keeps the children that ended in time": {
     grace: 0,
     steps: [

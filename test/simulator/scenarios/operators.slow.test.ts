@@ -2,6 +2,16 @@
 import { itHolds, itHoldsWithoutLimits, itHoldsWithPayments } from "./holds.ts"
 
 itHolds({
+  "a retry with `visit` does the final work for which a cancellation waits": {
+    steps: [{ id: "S0", final: true }],
+    faults: [{ step: "S0" }],
+    events: [{ act: "cancel", step: "start" }],
+    acts: [{ act: "retryVisit" }]
+  },
+  "a guarded parent's children may poll before it warns that it has not paused": {
+    steps: [{ id: "S0", kind: "forEach", guardedBy: "bulkhead", child: { steps: [{ id: "S0b", kind: "poll" }] } }],
+    events: [{ act: "pause", step: "S0b", after: 3000 }]
+  },
   "a retry after the deadline replaces the timeout of `start`, so a longer delay blocks the run": {
     steps: [
       { id: "S1", kind: "forEach", final: true, journal: true },

@@ -29,6 +29,8 @@ export interface Position {
   /** Whether the place is final, and the run has entered it for good. */
   readonly isPastReturn: boolean
   readonly enteredAt: number
+  /** Whether an operator has moved the blocked run here. */
+  readonly isRetry?: boolean
 }
 
 export interface StoredStatus extends Write, Position {
@@ -159,7 +161,8 @@ export class StoredRuns {
       run.childIds = []
       const delayedUntil = parseCheckpoint(standing?.notes).limits[startLayer]
       const { at: enteredAt, place } = next
-      run.position = { place, previous: run.position, delayedUntil, isPastReturn: false, enteredAt }
+      const isRetry = run.status === "blocked"
+      run.position = { place, previous: run.position, delayedUntil, isPastReturn: false, enteredAt, isRetry }
     }
     // A child that must wait for its parent's overdue timer moves to a final state without entering it for good.
     const isEntering = next === undefined || runEntries.finalVisit.name in cells
