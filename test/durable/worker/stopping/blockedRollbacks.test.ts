@@ -50,12 +50,11 @@ describe.each(beginnings)(
         while (bank.timesOf("refund").length === 0) yield* Effect.sleep("5 seconds")
         kill()
         expect(yield* Effect.delay(Durable.get(Sale, "s"), "2 hours")).toMatchObject({ status: "blocked" })
-        const owed = bank.statement
-        expect(owed).not.toContain("-ada")
+        expect(bank.statement).not.toContain("-ada")
 
         yield* command
         const run = yield* Effect.delay(Durable.get(Sale, "s"), "1 hour")
-        expect(run.toUndo ?? []).toEqual([])
+        expect(yield* Durable.toUndo(Sale, "s")).toEqual([])
         expect(run.status).toMatch(/cancelled|failed|undone/)
         expect(bank.timesOf("refund")).toHaveLength(2)
         expect(bank.statement).toEqual(beginning === "the timeout" ? [] : ["+ada", "-ada"])
