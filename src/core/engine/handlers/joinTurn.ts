@@ -12,9 +12,10 @@ import type { Visit } from "../visit/Visit.ts"
 
 /**
  * Calls `conclude` once the earlier signals have been handled. If a handler leaves the state, that interrupts the wait.
- * Only call this in a state with `.on`.
+ * Only call this in a state with `.on`. `storingMillis` is how long the results have waited for the journal, which must
+ * not cost the join its place ahead of a timer.
  */
-export const joinInTurn = ({ frame, runtime: run }: Visit, conclude: () => AnyEffect): AnyEffect => {
+export const joinInTurn = ({ frame, runtime: run }: Visit, conclude: () => AnyEffect, storingMillis = 0): AnyEffect => {
   const { journal, signals } = run
   const { queue } = signals
   const handlers = queue.handlersAheadOfJoin
@@ -24,7 +25,7 @@ export const joinInTurn = ({ frame, runtime: run }: Visit, conclude: () => AnyEf
   const { clock } = handlers
   const decidedAt = clock.currentTimeMillisUnsafe()
   // If no handler has kept an overdue timer waiting, the journal has, because it was storing results that came in time.
-  const cutoff = { signalNumber: Infinity, at: isCalling ? decidedAt : -Infinity }
+  const cutoff = { signalNumber: Infinity, at: isCalling ? decidedAt - storingMillis : -Infinity }
   const inTurn = Effect.suspend(() => {
     queue.setCutoff(cutoff)
     return Effect.flatMap(journal?.inbox.loadAllSignals ?? Effect.void, () => {

@@ -76,11 +76,16 @@ export class PunctualResults {
     })
   }
 
+  /** How long after the last answer the journal finished storing the results. */
+  get storingMillis(): number {
+    return Math.max(0, this.lastWrittenAt - this.lastAnswerAt)
+  }
+
   runConclusion(effect: AnyEffect): AnyEffect {
     return Effect.withFiber((fiber) => {
       const work = new TimedWork(this.clock, fiber.getRef(CurrentTimedWork))
       const ended = Latch.makeUnsafe()
-      this.conclusion = { work, ended, delayMillis: Math.max(0, this.lastWrittenAt - this.lastAnswerAt) }
+      this.conclusion = { work, ended, delayMillis: this.storingMillis }
       return Effect.onExitPrimitive(work.run(effect), () => {
         this.conclusion = undefined
         return Effect.asVoid(ended.open)

@@ -2,9 +2,23 @@
 import { describe, expect, it } from "@effect/vitest"
 import { Clock, Effect, Schema } from "effect"
 import { Join } from "sluice"
-import { everySecond } from "../../../support/business.ts"
+import * as Durable from "sluice/durable"
+import { boot, everySecond } from "../../../support/business.ts"
 import { untyped } from "../../../support/loose.ts"
-import { done, type Form, giveUp, items, playStalled, Shop, stallKinds } from "./shop.ts"
+import {
+  disturbJournal,
+  done,
+  type Form,
+  giveUp,
+  items,
+  outcomeOf,
+  playShop,
+  playStalled,
+  Shop,
+  shopsOf,
+  stallKinds,
+  startShop
+} from "./shop.ts"
 
 /** Runs start at the second 1. */
 const deadline = 4000
@@ -124,3 +138,24 @@ it.live.each(
     expect(warnings).toEqual([expect.stringMatching(/^Run 's' .* over 30 seconds for the journal/)])
   })
 )
+
+describe.each([
+  ["before", 1000, "Done +a +b"],
+  ["after", 5000, "GaveUp +a +b -a -b"]
+] as const)("if the last answer came %s a deadline, while a signal's handler was running", (_, millis, outcome) => {
+  it.live.each([undefined, ...stallKinds])("the journal does not change which of them goes first (%s)", (kind) =>
+    playShop(function* ({ bank }) {
+      bank.slow.set("b", millis)
+      const Pay = items(bank, "ab")
+        .undo(bank.refund)
+        .join(Join.all, done)
+        .on({ Halt: ({ stay }) => Effect.delay(Effect.succeed(stay("no")), 25_000) })
+        .after(3000, giveUp)
+      yield* Effect.andThen(disturbJournal(kind ? { at: result, kind } : {}), boot(shopsOf(Pay)))
+      yield* Effect.delay(startShop(), 999)
+      // An outage also fails the wait for the reply.
+      yield* Effect.delay(Effect.ignore(Durable.signal(Shop, "s", { signal: "Halt" })), 500)
+      expect(yield* outcomeOf(bank)).toBe(outcome)
+    })
+  )
+})
