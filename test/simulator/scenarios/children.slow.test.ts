@@ -6,6 +6,16 @@ import { withStorages } from "../world/storages.ts"
 import { itHolds, itHoldsWithoutLimits, itHoldsWithPayments } from "./holds.ts"
 
 itHoldsWithPayments({
+  "a child whose first state is final continues after a restart, ahead of a later signal to its parent": {
+    slots: 1,
+    orders: 2,
+    grace: 0,
+    steps: [{ id: "S0", child: { steps: [{ id: "S0a", kind: "poll", final: true }] } }],
+    events: [
+      { act: "stop", step: "S0a" },
+      { act: "halt", step: "S0a", after: 50 }
+    ]
+  },
   "a blocked child that has timed out is refunded if its parent was cancelled while no worker ran": {
     steps: [{ id: "S0", child: { steps: [{ id: "S0a", undo: true, remind: true, refused: true }], expires: true } }],
     limit: 1,

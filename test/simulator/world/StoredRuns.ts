@@ -153,7 +153,8 @@ export class StoredRuns {
     const isUnblocked = run.status === "blocked" && /running|waiting|queued/.test(standing?.status ?? "")
     if (isUnblocked && now >= (run.deadline ?? Infinity)) run.hasRenewedTimeout = true
     if (deadline !== undefined) run.deadline = deadline ?? undefined
-    run.dueAt = standing?.wakeAt ?? run.dueAt
+    // A step that a shutdown interrupts has been due since it began.
+    if (next !== undefined || standing?.status !== "running") run.dueAt = standing?.wakeAt ?? run.dueAt
     run.hasFinalSteps ||= isFinal && standing?.status !== "blocked"
     for (const { kind, name } of parts) if (kind === "run") run.childIds.push(name)
     if (next !== undefined) {
