@@ -22,9 +22,14 @@ export const timerId = ({ isReminder, name, phase, since }: WaitLimit, isShared:
   return name === undefined ? `${owner} ${since}` : `${owner} ${since} ${encodeURIComponent(name)}`
 }
 
-/** Removes the state, phase or shared policy from a deadline's id. */
-export const withoutOwner = (id: string | undefined): string | undefined =>
-  id?.replace(/^(state|policy|phase \S+) /, "")
+const withoutOwner = (id: string | undefined): string | undefined => id?.replace(/^(state|policy|phase \S+) /, "")
+
+/**
+ * Whether a deadline may only have moved between its state, a phase and the shared policy. A state that moves to another
+ * phase gets that phase's deadline, which must not inherit the time of the first.
+ */
+export const mayHaveMoved = (formerId: string | undefined, id: string | undefined): boolean =>
+  withoutOwner(formerId) === withoutOwner(id) && !(formerId?.startsWith("phase ") && id?.startsWith("phase "))
 
 export const isReminderId = (id: string | undefined): boolean => id?.startsWith(reminderPrefix) === true
 

@@ -59,7 +59,7 @@ const bookingEdits: ReadonlyArray<NamedEdits> = [
   ["shipping also sends a mail, in a new state", ['"Ship", Hold, ["Transit"])', '"Ship", Hold, ["Mail"]).state("Mail", Hold, ["Transit"])'], ["c.to.Transit(", "c.to.Mail("], ["{ Reserve, ", '{ Reserve, Mail: (c) => Effect.as(work("mail", c), c.to.Transit(c.payload)), ']],
   ["the charge moves behind the delivery, in a new state with a migration", ['"Review", Hold, ["Charge"]', '"Review", Hold, ["Ship"]'], ['"Charge", Hold, ["Ship"]', '"Invoice", Hold, ["Done"]'], ['"Transit", Hold, ["Done"]', '"Transit", Hold, ["Invoice"]'], ["c.to.Charge(c.payload)", "c.to.Ship( c.payload)"], ["c.to.Done(c.payload.seat)", "c.to.Invoice(c.payload)"], ["c.to.Ship(c.payload)", "c.to.Done(c.payload.seat)"], ['const Charge = Order.task("Charge"', 'const Invoice = Order.task("Invoice"'], [", Charge, Ship", ", Invoice, Ship"], ...migrate("states: { Charge: (c) => c.to.Invoice(c.payload) }, undo: { Charge: undo }")],
   ["the exit gains a field", ['.exit("Done", z.string())', '.exit("Done", z.object({ seat: z.string() }))'], ["c.to.Done(c.payload.seat)", "c.to.Done({ seat: c.payload.seat })"]],
-  ["the run's timeout shrinks to ten days", ['"200 days"', '"10 days"']]
+  ["the run's timeout shrinks to fifteen days", ['"200 days"', '"15 days"']]
 ]
 
 export const bookingChanges = changesOf(booking, bookingEdits)

@@ -11,7 +11,6 @@ export const misses: Causes = {
   ],
   "The published file does not record which states are final": ["graph | mark a waiting state final"],
   "A cancelled run tries to undo a new branch that never ran, and lacks the data": ["graph | add a branch"],
-  "The names of items come from a function": ["graph | name items by another field"],
   "The published file does not record that a state waits": [
     "subscription | the wait for the next period becomes a delayed transition"
   ]
