@@ -67,7 +67,9 @@ it("every error of a run belongs to its inferred type, except for exactly the li
 })
 
 it("nearly all chains are run, with every kind of work and every policy, and every function's error comes out", () => {
-  expect(results.length / chains.length).toBeGreaterThan(0.85)
+  // A call takes no `.retry` or `.undo`, which are about half of the policies.
+  const isNoCall = ({ kind }: Chain) => !kind.startsWith("call")
+  expect(results.filter(({ chain }) => isNoCall(chain)).length / chains.filter(isNoCall).length).toBeGreaterThan(0.85)
   expect(new Set(results.map(({ chain }) => chain.kind))).toEqual(new Set(kinds))
   expect(new Set(results.flatMap(({ chain }) => chain.inner.map(({ policy }) => policy)))).toEqual(new Set(policyNames))
   const singles = results.filter(({ chain }) => chain.inner.length + chain.outer.length === 1)

@@ -12,7 +12,7 @@ const afterListener = (chain: Chain, tag: string): ReadonlyArray<Link> => {
   const links = Array.dropWhile(linksOf(chain), (link) => !listens(link))
   return Array.dropWhile(
     links,
-    (link) => link.tag !== tag || !(listens(link) || catches(link) || link.policy === "whileEffect")
+    (link) => link.tag !== tag || !(listens(link) || catches(link) || isOneOf("whileEffect", "schedule")(link))
   ).slice(1)
 }
 
