@@ -8,10 +8,13 @@
 export const synonyms: Readonly<Record<string, string>> = {
   "# Changelog": "upgrade, upgrading, release notes",
   "# Diagrams and timelines": "visualize",
+  "# Monitoring": "monitor in production",
   "# Retries and timeouts": "retry, retry a failed step, try again",
   "# Sagas: undo finished steps": "refund, refund a payment, refund a customer, roll back, undo",
   "# What happens in a crash": "crash, crash recovery, survive a crash",
-  "## Branches are fibers": "interrupt losing branches"
+  "## Branches are fibers": "interrupt losing branches",
+  "## Loops": "write a loop",
+  "## Polls": "poll an external job"
 }
 
 /**
