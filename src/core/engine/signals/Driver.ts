@@ -77,6 +77,8 @@ export abstract class Listening extends Effectable.Class<unknown, unknown, unkno
   sleep(): Step {
     const { clock, timers } = this.receiver
     if (this.alarm?.failure !== undefined) return this.alarm.failure
+    // The driver may call `next` while the record sleeps. A forgotten alarm would keep the process alive.
+    this.alarm?.cancel()
     this.isAsleep = true
     this.seenChanges = this.queue.changeCount
     if (!needsAlarm(timers)) return asleep
