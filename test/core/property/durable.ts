@@ -26,10 +26,10 @@ const keep = { done: "Infinity", undone: "Infinity", cancelled: "Infinity" }
 
 /**
  * Up to three processes crash per write, and a state may need five writes that complete no step: its items, its
- * undo, its deadline, the start of its rollback, and its end. A run that repeats a write after every restart still exceeds this
- * limit and is blocked.
+ * undo, its deadline, the start of its rollback, and its end. Each of three retries needs another. A run that repeats a write
+ * after every restart still exceeds this limit and is blocked.
  */
-const maxRecoveries = 3 * 5
+const maxRecoveries = 3 * (5 + 3)
 
 /** Runs a scenario and returns what it did, with the stored states as its events. Needs its own test clock. */
 export const survive = (scenario: Scenario, diesAt: DiesAt): Effect.Effect<Observation> =>
