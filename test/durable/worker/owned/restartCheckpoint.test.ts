@@ -12,7 +12,10 @@ const all = { ...own, 1: 100, 2: 500 }
 
 it("an expired timeout is stored once, with the policy that it belongs to", () => {
   const restart = stored({ 2: 500 })
-  expect([restart.saveExpiry(1, 100, { timeout: 1 }), restart.saveExpiry(1, 100, { other: 1 })]).toEqual([true, false])
+  expect([restart.saveTimeout(1, 100, { timeout: 1 }), restart.saveTimeout(1, 100, { other: 1 })]).toEqual([
+    true,
+    false
+  ])
   expect(restart.data).toMatchObject({ limits: { 1: 100, 2: 500 }, layers: { timeout: 1 } })
 })
 
