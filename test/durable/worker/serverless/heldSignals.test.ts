@@ -19,7 +19,8 @@ it.live("a run sleeps until its wait's retry, although a later `.on` signal is q
     const work = Durable.work(Durable.layer(Checkout.implement({ Pay })))
     bank.down.add("card")
     yield* Durable.start(Checkout, undefined, { id: "c" })
-    yield* Effect.forEach(["Card", "Note"] as const, (signal) => Durable.signal(Checkout, "c", { signal }))
+    yield* Durable.signal(Checkout, "c", { signal: "Card" })
+    yield* Durable.signal(Checkout, "c", { signal: "Note" })
 
     const next = (yield* work)!.epochMilliseconds
     expect(next).toBeGreaterThan(50_000)
