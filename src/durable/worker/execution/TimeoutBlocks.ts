@@ -95,7 +95,8 @@ export class TimeoutBlocks {
     const reason = wasBlocked ? loaded.reason! : `it has timed out after ${timeout} ${obstacle}`
     // As after a failure, final work gets fresh attempts and time limits. The old limits would expire during the block.
     const startsAfresh = visit.isInFinalWork && !wasBlocked
-    // A planned start would hide that the work has begun, once the crash that shows this is forgotten.
+    // Only a crash shows that the work began after its planned start, and this write forgets the crash. If the
+    // checkpoint stayed, the run would look unstarted.
     const dropsPlannedStart = visit.isInFinalWork && plannedStart(loaded) !== undefined
     const notes = dropsPlannedStart ? undefined : startsAfresh ? visit.checkpointForFailure(false) : loaded.notes
     const resumeStatus = { ...owned.buildStatus("running", { notes }), ...(wasBlocked && { since: loaded.since }) }

@@ -10,7 +10,7 @@ import { partNumbers } from "../../records/parts.ts"
 /**
  * No write marks the entry into a run's first state, so there any sign of a start counts. A checkpoint is such a sign,
  * unless its writer knew better. For example, a child may be unloaded just because its parent forbids it to start.
- * A crash is another sign, unless the run's planned start had not come yet.
+ * A crash is another sign, unless it was noticed before the run's planned start.
  */
 export const hasPassedPointOfNoReturn = (run: LoadedRun, now: number): boolean => {
   const { notes, visit } = run
