@@ -421,6 +421,48 @@ it.live("the journal splits a batch of large payloads into transactions of at mo
   })
 )
 
+describe("waiting for a run that another process is changing", () => {
+  /** Calls `awaitEnd` while another transaction has changed the run's row, and commits once the call waits for it. */
+  const awaitDuring = (change: string) =>
+    Effect.gen(function* () {
+      const schema = newSchema()
+      const journal = yield* openIn(server().url, { schema })
+      yield* journal.own(() => {})
+      const { key } = yield* journal.create(newRun("o-1"))
+      const [client, observer] = [yield* connect(server().url), yield* connect(server().url)]
+      const locked = Latch.makeUnsafe()
+      const waiting = yield* Effect.forkChild(Effect.andThen(locked.await, journal.awaitEnd(key)))
+      const blocked = observer`select from pg_stat_activity where wait_event_type = 'Lock'`
+      yield* client
+        .unsafe(`update ${quoteIdentifier(schema)}.sluice_run set ${change}`)
+        .pipe(
+          Effect.andThen(locked.open),
+          Effect.andThen(until(blocked, ({ length }) => length > 0)),
+          client.withTransaction
+        )
+      return { journal, key, waiting }
+    })
+
+  it.live("the wait continues if the other process has only begun to wait too", () =>
+    Effect.gen(function* () {
+      const { journal, key, waiting } = yield* awaitDuring("is_awaited = true")
+      // A journal answers its checks in order, so the first check is over when this one returns.
+      yield* journal.awaitEnd(key + 1)
+      yield* journal.commit({ run: key, seq: 0, next: to("Charge") })
+      expect(waiting.pollUnsafe()).toBeUndefined()
+      yield* journal.commit({ run: key, seq: 1, next: to("Done"), standing: standing("done") })
+      yield* Fiber.join(waiting)
+    })
+  )
+
+  it.live("the wait ends if the other process has ended the run, without knowing that it was awaited", () =>
+    Effect.gen(function* () {
+      const { waiting } = yield* awaitDuring("status = 'done'")
+      expect(yield* Effect.timeout(Effect.as(Fiber.join(waiting), "ended"), "20 seconds")).toBe("ended")
+    })
+  )
+})
+
 describe("tables upgraded by a newer release", () => {
   /**
    * Upgrades the tables to a made-up format. Returns a function that sets the oldest format that may still write to
