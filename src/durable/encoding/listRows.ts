@@ -46,7 +46,7 @@ export interface ListRow {
   readonly isComplete?: boolean | undefined
   /** Set if the source has used `store` or `emit`. */
   readonly usesStore?: boolean | undefined
-  /** Set if the source is a Stream. Only a final state records this, because its work then counts as waiting. */
+  /** Set if the source is a Stream. Its work then counts as waiting, if the state is final or a deploy makes it so. */
   readonly isStream?: boolean | undefined
 }
 

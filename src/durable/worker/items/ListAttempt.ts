@@ -139,7 +139,7 @@ export class ListAttempt {
       if (!isUnneeded) checkName?.(label)
       return { index, label, named: nameOf(label), kind }
     })
-    if (source instanceof StreamSource && attempt.node.hasFinalWork) {
+    if (source instanceof StreamSource) {
       this.stored.markAsStream()
       this.host.owned.cancellation.onStream()
     }

@@ -52,7 +52,6 @@ export class VisitList {
     return this.hasUsedStore
   }
 
-  /** Whether the items come from a Stream. It is only known in a final state. */
   get isStream(): boolean {
     this.parse()
     return this.hasStreamSource

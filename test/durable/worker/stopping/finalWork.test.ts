@@ -511,3 +511,39 @@ describe("a cycle of final states", () => {
     expect(() => Plan.implement({ Charge: ({ to }) => to.Invoice(), Invoice })).not.toThrow()
   })
 })
+
+it.live.each([
+  ["has ended", Stream.empty],
+  ["stays open", Stream.never]
+] as const)("a forEach over a Stream that %s can still be cancelled after a deploy has made it final", ([, rest]) => {
+  const releaseOf = (options: { readonly final?: true }) =>
+    Workflow.durable("Feed", { timeout: "1 day" })
+      .state("Read", Schema.Void, ["Done"], options)
+      .exit("Done")
+      .start("Read")
+  const [Before, After] = [releaseOf({}), releaseOf({ final: true })]
+  return playWith(
+    Durable.client(After),
+    "1 day"
+  )(function* ({ bank }) {
+    const workerOf = (Feed: typeof After) =>
+      Durable.layer(
+        Feed.implement({
+          Read: Feed.forEach(
+            "Read",
+            () => Stream.concat(Stream.make("ada"), rest),
+            ({ item, run }) => bank.pay(item, run)
+          ).join(Join.all, ({ to }) => to.Done())
+        }),
+        { shutdownTimeout: 0 }
+      )
+    bank.slow.set("ada", 3_600_000)
+    const stop = yield* boot(workerOf(Before))
+    yield* Durable.start(After, undefined, { id: "f" })
+    yield* Effect.delay(stop, "1 minute")
+    yield* Durable.cancel(After, "f")
+    yield* boot(workerOf(After))
+    expect(yield* Effect.delay(Durable.get(After, "f"), "5 minutes")).toMatchObject({ status: "cancelled" })
+    expect(bank.timesOf("ada")).toHaveLength(1)
+  })
+})
