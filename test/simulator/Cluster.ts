@@ -201,7 +201,10 @@ export class Cluster {
       world.log(`worker ${slot} has ended`)
     }
     worker.services = undefined
-    if (act === "kill" || hard) die()
+    if (act === "kill" || hard) {
+      world.hasCrashed = true
+      die()
+    }
     return Effect.gen({ self: this }, function* () {
       if (process.isAlive) {
         process.isClosing = true

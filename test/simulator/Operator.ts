@@ -363,6 +363,8 @@ export class Operator {
       const options = { ...(act === "retryFrom" ? { from: { [state!]: payload } } : { visit: before }), repeat }
       const runId = act === "fork" ? `${order.runId}-fork` : order.runId
       const [inForce, since] = [money.inForce(order), business.world.now]
+      // The API names no state if the deployed version cannot read an ended run's payload.
+      const current = state ?? business.runs.find(order.runId)?.position.place
       const actions = yield* auditor.actions(runId)
       business.world.forget()
       const answer = yield* cluster.call(`${act} ${order.id}`, local ? { local } : {}, (Order) =>
@@ -383,7 +385,7 @@ export class Operator {
       order.runId = runId
       order.attempts.push({ since })
       money.moved(order, inForce, since)
-      money.forbidRepeats(order, repeat ? [] : inForce, state)
+      money.forbidRepeats(order, repeat ? [] : inForce, current)
       this.approve(order)
     })
   }

@@ -136,6 +136,8 @@ export class Customers {
     const race =
       timerAt <= refundedAt && whyTimerEndsRace(this.business.bank, run.parent!, step, run.calledSince, timerAt)
     if (race) return race
+    if (timerAt <= refundedAt && this.awaitsUndo(run, step, timerAt))
+      return "a timer ended a join that waited for an undo"
     const wasLate = run.parent!.reloadTimes.some((at) => doneAt(run) <= at && at <= refundedAt)
     if (wasLate && (step.mixed || step.giveUp || step.overall || needsApproval(step))) return lateParent
     const lastNeededAt = Math.max(doneAt(run), decidedAt < stateDeadline ? decidedAt : 0)
@@ -145,6 +147,16 @@ export class Customers {
       ({ change = "", of }) => of === step.id && /remove|Branch/.test(change)
     )
     return isChanged && "a deploy removed the call"
+  }
+
+  /** After a crash, a failed branch's undo waits for the grace period of the earlier attempt, and the join waits for that undo. */
+  private awaitsUndo({ calledSince, path }: StoredRun, step: Step, dueAt: number): boolean {
+    const { bank, world } = this.business
+    const { visit } = framesOf(path).at(-1)!
+    const hasFailedBranch = bank.services.some(
+      ({ fails, from, id }) => fails && from <= dueAt && framesOf(id).at(-1)!.visit === visit
+    )
+    return step.undo === true && hasFailedBranch && world.forgottenUntil >= calledSince
   }
 
   /** Returns when an `overall` timer ends the calling step, or Infinity. It counts from the step's first round. */

@@ -34,6 +34,10 @@ const mayBlockAtTimeout = (
   const hasLongTimer =
     (step.giveUp && (life.phases !== undefined || giveUpMillis >= timeoutMillis)) ||
     (step.overall && overallMillis >= timeoutMillis) ||
+    // If a date was never stored, the next owner asks for it again, and the generated function returns a later one.
+    (step.overallDate &&
+      stored !== undefined &&
+      stored.loaded!.at + overallMillis >= stored.enteredAt + timeoutMillis) ||
     (step.remind && timeoutMillis <= 6000)
   const isDelayed = parseCheckpoint(run.notes).limits[startLayer] !== undefined
   const mayWaitLong = Boolean(hasLongTimer || step.deadline || isDelayed)

@@ -12,7 +12,10 @@ export const stepAt = ({ steps }: Life, place: string | undefined): Step | undef
   allSteps(steps).find(({ id }) => id === place?.replaceAll("_", ""))
 
 const neverWaits = (step: Step): boolean =>
-  step.child === undefined && step.kind !== "poll" && step.source !== "stream" && !needsApproval(step)
+  step.child === undefined &&
+  step.kind !== "poll" &&
+  !(step.kind === "forEach" && step.source === "stream") &&
+  !needsApproval(step)
 
 const changesOf = ({ acts = [], events = [] }: Life) => [...acts, ...events]
 
@@ -61,15 +64,19 @@ export const awaitsBlockedFinalWork = (life: Life, runs: StoredRuns, id: string)
   )
 
 /** An operator may stop final work with `compensate: false`, or by cancelling a run that is blocked or paused. */
-const wasStoppedOnPurpose = ({ messages }: StoredRun, stop: StoredStatus, before: StoredStatus | undefined): boolean =>
-  messages.some(
-    ({ kind, name, removedAt = Infinity }) =>
-      kind === "terminate" ||
-      (kind === "cancel" &&
-        name !== sentByParent &&
-        removedAt >= stop.at &&
-        /blocked|paused/.test(before?.status ?? ""))
+const wasStoppedOnPurpose = (life: Life, run: StoredRun, stop: StoredStatus, before?: StoredStatus): boolean => {
+  const isCancelled =
+    run.messages.some(
+      ({ kind, name, removedAt = Infinity }) => kind === "cancel" && name !== sentByParent && removedAt >= stop.at
+    ) ||
+    // A transaction bypasses the simulated network, which records the messages.
+    (run.parent === undefined &&
+      changesOf(life).some(({ act, transaction }) => act === "cancel" && transaction === "commit"))
+  return (
+    run.messages.some(({ kind }) => kind === "terminate") ||
+    (isCancelled && /blocked|paused/.test(before?.status ?? ""))
   )
+}
 
 export const judgeRollback = (world: World, run: StoredRun): void => {
   const { life } = world
@@ -80,7 +87,7 @@ export const judgeRollback = (world: World, run: StoredRun): void => {
   const isCancelled = messages.some(({ kind }) => kind === "terminate" || kind === "cancel")
   if (stop.isPastReturn && hasFinalWork(life, stop.place)) {
     const excuse =
-      (wasStoppedOnPurpose(run, stop, statuses[index - 1]) && "an operator has stopped it on purpose") ||
+      (wasStoppedOnPurpose(life, run, stop, statuses[index - 1]) && "an operator has stopped it on purpose") ||
       (isCancelled && stop.previous?.place === stop.place && "a cancellation takes effect in a loop of one state")
     if (world.cases.admit("Final work, rollbacks", excuse))
       world.violate("final work abandoned", `${run.id} is ${stop.status} in ${stop.place}`)

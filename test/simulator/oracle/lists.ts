@@ -47,7 +47,8 @@ export const judgeList = ({ bank, diary, world }: Business, release: Release, or
     world.life.noJournal === true && release.steps.some((step) => step.id === stepOf(visit) && readsUnpaid(step))
   for (const [visit, paid] of last)
     if (
-      paid.length > 0 &&
+      // A join function pays without adding a line.
+      paid.some((part) => part !== "join") &&
       appending.has(visit) &&
       counts(visit) &&
       !mayLoseItems(visit) &&

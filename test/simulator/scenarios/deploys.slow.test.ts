@@ -6,6 +6,19 @@ import { withStorages } from "../world/storages.ts"
 import { itHolds, itHoldsWithoutLimits, itHoldsWithPayments } from "./holds.ts"
 
 itHolds({
+  "a forEach over a Stream can be cancelled after a deploy has made it final": {
+    steps: [{ id: "S3", kind: "forEach", source: "stream", sharedRate: true }],
+    work: 2000,
+    events: [{ act: "deploy", change: "final", of: "S3", step: "S3" }]
+  },
+  "a first final state may have begun if a deploy has killed its worker": {
+    steps: [{ id: "S0", undo: true, final: true }],
+    lag: 40,
+    events: [
+      { act: "deploy", of: "S1", hard: true, step: "start" },
+      { act: "cancel", step: "start" }
+    ]
+  },
   "a run stays blocked, and can be cancelled, if a migration changes its unnamed items": {
     steps: [{ id: "S0", kind: "forEach" }],
     faults: [{ step: "S0" }],

@@ -2,6 +2,23 @@
 import { itHolds, itHoldsWithoutLimits, itHoldsWithPayments } from "./holds.ts"
 
 itHolds({
+  "a cancellation in a transaction stops final work that is blocked": {
+    steps: [{ id: "S0", final: true }],
+    database: "PostgreSQL",
+    faults: [{ step: "S0" }],
+    acts: [{ act: "cancel", transaction: "commit" }]
+  },
+  "a fork repeats the unfinished step of a run whose payload a deploy has outdated": {
+    steps: [{ id: "S0", kind: "split" }],
+    job: {},
+    events: [
+      { act: "terminate", step: "S0", on: "pay" },
+      { act: "cutOff", step: "S0", nth: 4 },
+      { act: "deploy", change: "unit", of: "S0", step: "bill", on: "pay" },
+      { act: "kill", step: "start" }
+    ],
+    acts: [{ act: "fork" }]
+  },
   "a retry with `visit` does the final work for which a cancellation waits": {
     steps: [{ id: "S0", final: true }],
     faults: [{ step: "S0" }],

@@ -8,6 +8,11 @@ import { withStorages } from "../world/storages.ts"
 import { itHolds, itHoldsWithoutLimits } from "./holds.ts"
 
 itHolds({
+  "a join whose items have all been undone leaves no line": {
+    steps: [{ id: "S1", kind: "forEach", undo: true, joinPays: true, fallback: true }],
+    faults: [{ step: "S1", part: 2 }, { step: "S1", part: 1 }, { step: "S1" }],
+    appends: "update"
+  },
   "a poison run in its first, final state stays blocked at its deadline, also after a planned start": {
     steps: [{ id: "S0", final: true }],
     startAt: true,

@@ -2,6 +2,26 @@
 import { itHolds, itHoldsWithPayments } from "./holds.ts"
 
 itHolds({
+  "a deadline ends a join that waits for a failed branch's undo after a crash": {
+    steps: [
+      {
+        giveUp: "refuse",
+        id: "S0",
+        kind: "split",
+        undo: true,
+        child: { steps: [{ id: "S0a", undo: true }, { id: "S0z" }] },
+        mixed: true,
+        join: "allSettled"
+      }
+    ],
+    faults: [{ step: "S0", part: 2, times: 99 }],
+    events: [{ step: "S0z", act: "kill" }]
+  },
+  "a timer's date that was never stored may come after the run's timeout": {
+    steps: [{ id: "S0", child: { steps: [{ id: "S0a", overall: "refuse", overallDate: true }], expires: true } }],
+    faults: [{ step: "S0", times: 99 }],
+    events: [{ act: "cutOff", step: "S0a" }]
+  },
   "a deadline ends a state that has timed out, if an outage keeps its catch from starting": {
     steps: [{ id: "S0", timeout: "all", catch: "next", giveUp: "refuse" }],
     faults: [{ step: "S0", how: "late" }],
