@@ -187,7 +187,10 @@ const deliver = async (
     for (const { kill } of last) kill("SIGINT")
     await Promise.all(last.map(({ ended }) => ended))
     const share = { ...shared, first: 0, isWorker: false }
-    return { ...(await checkAndKeepDiary(folder, parcels, share)), strikes: counts }
+    return {
+      ...(await checkAndKeepDiary(folder, parcels, { share, isUpgraded: earlier !== undefined })),
+      strikes: counts
+    }
   } finally {
     signal?.removeEventListener("abort", end)
     await end()

@@ -152,7 +152,7 @@ export async function* drill(
     await Promise.all(begun.map(({ says }) => says("delivered")))
     for (const { kill } of begun) kill("SIGINT")
     await Promise.all(begun.map(({ ended }) => ended))
-    const found = await checkAndKeepDiary(folder, parcels, { ...share, first: 0, isWorker: false })
+    const found = await checkAndKeepDiary(folder, parcels, { share: { ...share, first: 0, isWorker: false } })
     yield { ...found, faults: [...found.faults, ...late], strikes }
   } finally {
     await killAll(begun)

@@ -11,9 +11,9 @@ import { Effect } from "effect"
 import { rolldown } from "rolldown"
 import { hasEnded, limited } from "../../support/children.ts"
 import { extract } from "../../support/commits.ts"
-import { check, type Findings } from "./check.ts"
+import { check, type Findings, type Round } from "./check.ts"
 import { fileLedger } from "./ledger.ts"
-import { boundaries, filesOf, type Orders, type Share } from "./orders.ts"
+import { boundaries, filesOf, type Orders } from "./orders.ts"
 
 /** A running worker process. */
 export interface Program {
@@ -109,8 +109,8 @@ export const killAll = async (programs: ReadonlyArray<Program>): Promise<void> =
 }
 
 /** Checks a round's folder. If there is a fault, the diary is copied to a file that outlives the folder. */
-export const checkAndKeepDiary = async (folder: string, parcels: number, share?: Share): Promise<Findings> => {
-  const findings = await Effect.runPromise(check(folder, parcels, share))
+export const checkAndKeepDiary = async (folder: string, parcels: number, round: Round): Promise<Findings> => {
+  const findings = await Effect.runPromise(check(folder, parcels, round))
   if (findings.faults.length === 0) return findings
   const copy = `${folder}.diary`
   copyFileSync(filesOf(folder).diary, copy)
@@ -169,7 +169,7 @@ const deliver = async (
       if (isDone) break
       kills[isAnyMoment ? "any moment" : at]++
     }
-    return { ...(await checkAndKeepDiary(folder, parcels)), kills }
+    return { ...(await checkAndKeepDiary(folder, parcels, { isUpgraded: earlier !== program })), kills }
   } finally {
     rmSync(folder, { recursive: true })
   }
