@@ -7,9 +7,8 @@ import { expect, it } from "@effect/vitest"
 import { Effect, Layer } from "effect"
 import * as Durable from "sluice/durable"
 import * as PostgresJournal from "sluice/durable/postgres"
-import { quoteIdentifier } from "../../../src/durable/backends/postgres/quoting.ts"
 import { kill, whileAlive } from "../../support/children.ts"
-import { connect as connectClient, newSchema, serverOfTests, until } from "../postgres.ts"
+import { newSchema, serverOfTests, until } from "../postgres.ts"
 import { NewParcel } from "./addedState.ts"
 
 const server = serverOfTests()
@@ -33,7 +32,7 @@ const delayedBy = Effect.fnUntraced(function* (millis: number, url: string) {
   return Object.assign(new URL(url), { port: String((proxy.address() as AddressInfo).port) }).href
 })
 
-/** Starts a worker process, and returns a function that counts the runs that it has unblocked. */
+/** Starts a worker process, and counts the runs that it unblocks. */
 const startProcess = Effect.fnUntraced(function* (release: "old" | "new", url: string, schema: string) {
   const child = fork(join(import.meta.dirname, "addedStateProcess.ts"), [release, url, schema], {
     execArgv: ["--import", join(import.meta.dirname, "../../support/register.mjs")]
@@ -41,26 +40,40 @@ const startProcess = Effect.fnUntraced(function* (release: "old" | "new", url: s
   yield* Effect.addFinalizer(() => Effect.promise(() => kill(child)))
   let unblocks = 0
   child.on("message", (message) => message === "unblocked" && unblocks++)
-  yield* Effect.promise(() => whileAlive(child, once(child, "message")))
-  return () => unblocks
+  const answer = Effect.promise(() => whileAlive(child, once(child, "message")))
+  yield* answer
+  return {
+    countUnblocks: () => unblocks,
+    holdClaims: Effect.sync(() => child.send("hold")).pipe(Effect.andThen(answer)),
+    resumeClaims: Effect.sync(() => child.send("resume"))
+  }
 })
 
-it.live("runs in a new state handle their signals, although the old process wins every race to claim them", () => {
+it.live("runs in a new state handle their signals, although the old process claims them sooner", () => {
   const [{ url }, schema] = [server(), newSchema()]
   const ids = Array.from({ length: 20 }, (_, n) => `p${n}`)
   const runs = Durable.list(NewParcel)
+  // This process also hosts the proxy, whose delay would grow if we polled without a pause.
+  const areDone = Effect.map(Effect.delay(runs, 250), (all) => all.every(({ status }) => status === "done"))
   return Effect.gen(function* () {
-    const countUnblocks = yield* startProcess("new", yield* delayedBy(5, url), schema)
+    const { countUnblocks, holdClaims, resumeClaims } = yield* startProcess("new", yield* delayedBy(5, url), schema)
     for (const id of ids) yield* Durable.start(NewParcel, undefined, { id })
     yield* until(runs, (all) => all.every(({ state, status }) => state === "Pack" && status === "waiting"))
+    // The old process's start wakes the runs. On a busy machine, the delay alone would not let it claim any.
+    yield* holdClaims
     yield* startProcess("old", url, schema)
-    const processes = (yield* connectClient(url)).unsafe(`select from ${quoteIdentifier(schema)}.sluice_process`)
-    yield* until(processes, ({ length }) => length === 2)
+    yield* until(runs, (all) => all.every(({ status }) => status === "blocked"))
+    yield* resumeClaims
 
     for (const id of ids) yield* Effect.delay(Durable.signal(NewParcel, id, { signal: "Go" }), 50)
-    yield* until(runs, (all) => all.every(({ status }) => status === "done"))
+    // Runs are unblocked one at a time, which is slow on a busy machine. So every unblock restarts the
+    // time limit, and their count reveals a loop.
+    for (let isDone = false; !isDone;) {
+      const before = countUnblocks()
+      isDone = yield* until(areDone, (isDone) => isDone || countUnblocks() > before)
+      expect(countUnblocks()).toBeLessThan(10 * ids.length)
+    }
     expect(countUnblocks()).toBeGreaterThan(0)
-    expect(countUnblocks()).toBeLessThan(10 * ids.length)
   }).pipe(
     Effect.scoped,
     Effect.provide(Layer.provide(Durable.client(NewParcel), PostgresJournal.layer({ url, schema })))
