@@ -40,11 +40,11 @@ const startProcess = Effect.fnUntraced(function* (release: "old" | "new", url: s
   yield* Effect.addFinalizer(() => Effect.promise(() => kill(child)))
   let unblocks = 0
   child.on("message", (message) => message === "unblocked" && unblocks++)
-  const answer = Effect.promise(() => whileAlive(child, once(child, "message")))
-  yield* answer
+  const nextMessage = Effect.promise(() => whileAlive(child, once(child, "message")))
+  yield* nextMessage
   return {
     countUnblocks: () => unblocks,
-    holdClaims: Effect.sync(() => child.send("hold")).pipe(Effect.andThen(answer)),
+    holdClaims: Effect.sync(() => child.send("hold")).pipe(Effect.andThen(nextMessage)),
     resumeClaims: Effect.sync(() => child.send("resume"))
   }
 })
@@ -59,18 +59,19 @@ it.live("runs in a new state handle their signals, although the old process clai
     const { countUnblocks, holdClaims, resumeClaims } = yield* startProcess("new", yield* delayedBy(5, url), schema)
     for (const id of ids) yield* Durable.start(NewParcel, undefined, { id })
     yield* until(runs, (all) => all.every(({ state, status }) => state === "Pack" && status === "waiting"))
-    // The old process's start wakes the runs. On a busy machine, the delay alone would not let it claim any.
+    // The old process wakes the runs when it starts. On a busy machine, the new process could claim them all despite
+    // the proxy's delay, and then none would be blocked.
     yield* holdClaims
     yield* startProcess("old", url, schema)
     yield* until(runs, (all) => all.every(({ status }) => status === "blocked"))
     yield* resumeClaims
 
     for (const id of ids) yield* Effect.delay(Durable.signal(NewParcel, id, { signal: "Go" }), 50)
-    // Runs are unblocked one at a time, which is slow on a busy machine. So every unblock restarts the
-    // time limit, and their count reveals a loop.
+    // Runs are unblocked one at a time, which is slow on a busy machine. So the time limit of `until` restarts after
+    // each unblock. If the processes keep blocking and unblocking a run, the limit on the count fails the test.
     for (let isDone = false; !isDone;) {
       const before = countUnblocks()
-      isDone = yield* until(areDone, (isDone) => isDone || countUnblocks() > before)
+      isDone = yield* until(areDone, (answer) => answer || countUnblocks() > before)
       expect(countUnblocks()).toBeLessThan(10 * ids.length)
     }
     expect(countUnblocks()).toBeGreaterThan(0)

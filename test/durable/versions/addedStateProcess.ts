@@ -26,8 +26,9 @@ await Effect.runPromise(Layer.buildWithScope(worker, Scope.makeUnsafe()))
 // If the parent process is killed, it cannot clean up, so this process has to exit by itself.
 process.on("disconnect", () => process.exit())
 process.on("message", (message) => {
-  if (message === "resume") return mayClaim.openUnsafe()
-  mayClaim.closeUnsafe()
-  return process.send!("held")
+  if (message === "hold") {
+    mayClaim.closeUnsafe()
+    process.send!("held")
+  } else if (message === "resume") mayClaim.openUnsafe()
 })
 process.send!("ready")
