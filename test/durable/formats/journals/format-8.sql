@@ -822,7 +822,7 @@ CREATE FUNCTION sluice.sluice_wakes(status text, waits_for text[], kind text, na
       select case
         when status in ('done', 'undone', 'failed', 'cancelled') then false
         when status in ('paused', 'blocked') then kind in ('cancel', 'terminate')
-        when status = 'queued' and kind = 'ask' then false
+        when kind = 'ask' and (status = 'queued' or name = '') then false
         else kind not in ('signal', 'ended') or name = any (waits_for)
       end
     $$
@@ -1260,11 +1260,11 @@ ALTER TABLE sluice.sluice_todo ALTER COLUMN n ADD GENERATED ALWAYS AS IDENTITY (
 --
 INSERT INTO public.booked VALUES ('Put')
 --
-INSERT INTO public.sluice_once VALUES ('o-Put/071ha51d', 'o-Put/071ha51d/1', 'Last', '"Put"', NULL, '{"version of the result":1}')
+INSERT INTO public.sluice_once VALUES ('o-Put/5gcdc34f', 'o-Put/5gcdc34f/1', 'Last', '"Put"', NULL, '{"version of the result":1}')
 --
-INSERT INTO sluice.sluice_append VALUES (24, 'lines', 3, 1504, '32c0b1af-c7c0-4aab-ace0-aecec8e3ab3f', '["two                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                         "]')
+INSERT INTO sluice.sluice_append VALUES (24, 'lines', 3, 1504, '9b1adb87-49e7-4144-9a9f-12b780b3930d', '["two                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                         "]')
 --
-INSERT INTO sluice.sluice_append VALUES (24, 'lines', 5, 3007, 'fd8f8dcc-b7fe-46ca-89cc-7249de52d1dd', '["three.                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                      "]')
+INSERT INTO sluice.sluice_append VALUES (24, 'lines', 5, 3007, 'b7c6f518-ead5-4dec-9b7a-e56c14fc561d', '["three.                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                      "]')
 --
 INSERT INTO sluice.sluice_batch VALUES (24, 0, 2, 1, '[]', '[[0,"Token","one"],[0,true]]')
 --
@@ -1288,6 +1288,8 @@ INSERT INTO sluice.sluice_cell VALUES (14, 'steps', -1, '0')
 --
 INSERT INTO sluice.sluice_cell VALUES (15, 'steps', -1, '0')
 --
+INSERT INTO sluice.sluice_cell VALUES (13, 'steps', 0, '1')
+--
 INSERT INTO sluice.sluice_cell VALUES (8, 'steps', 0, '1')
 --
 INSERT INTO sluice.sluice_cell VALUES (9, 'steps', 0, '1')
@@ -1296,13 +1298,15 @@ INSERT INTO sluice.sluice_cell VALUES (10, 'steps', 0, '1')
 --
 INSERT INTO sluice.sluice_cell VALUES (11, 'steps', 0, '1')
 --
-INSERT INTO sluice.sluice_cell VALUES (13, 'steps', 0, '1')
+INSERT INTO sluice.sluice_cell VALUES (12, 'steps', 0, '1')
 --
 INSERT INTO sluice.sluice_cell VALUES (14, 'steps', 0, '1')
 --
 INSERT INTO sluice.sluice_cell VALUES (15, 'steps', 0, '1')
 --
-INSERT INTO sluice.sluice_cell VALUES (12, 'steps', 0, '1')
+INSERT INTO sluice.sluice_cell VALUES (17, 'asked', -1, '0')
+--
+INSERT INTO sluice.sluice_cell VALUES (17, 'reminded', -1, '0')
 --
 INSERT INTO sluice.sluice_cell VALUES (19, 'asked', -1, '0')
 --
@@ -1312,10 +1316,6 @@ INSERT INTO sluice.sluice_cell VALUES (20, 'asked', -1, '0')
 --
 INSERT INTO sluice.sluice_cell VALUES (20, 'reminded', -1, '0')
 --
-INSERT INTO sluice.sluice_cell VALUES (21, 'asked', -1, '0')
---
-INSERT INTO sluice.sluice_cell VALUES (21, 'reminded', -1, '0')
---
 INSERT INTO sluice.sluice_cell VALUES (22, 'asked', -1, '0')
 --
 INSERT INTO sluice.sluice_cell VALUES (22, 'reminded', -1, '0')
@@ -1324,65 +1324,63 @@ INSERT INTO sluice.sluice_cell VALUES (23, 'asked', -1, '0')
 --
 INSERT INTO sluice.sluice_cell VALUES (23, 'reminded', -1, '0')
 --
-INSERT INTO sluice.sluice_cell VALUES (19, 'asked', 1, '5')
+INSERT INTO sluice.sluice_cell VALUES (17, 'asked', 1, '5')
 --
-INSERT INTO sluice.sluice_cell VALUES (20, 'asked', 1, '7')
+INSERT INTO sluice.sluice_cell VALUES (19, 'asked', 1, '7')
 --
 INSERT INTO sluice.sluice_cell VALUES (24, 'lines', -1, '[]')
 --
-INSERT INTO sluice.sluice_cell VALUES (21, 'moving signals', 1, '{"seq":1,"signals":[],"branches":[6],"takenBy":{"6":"Ada"}}')
+INSERT INTO sluice.sluice_cell VALUES (20, 'moving signals', 1, '{"seq":1,"signals":[],"branches":[5],"takenBy":{"5":"Ada"}}')
 --
-INSERT INTO sluice.sluice_cell VALUES (21, 'signals left over', 1, 'true')
+INSERT INTO sluice.sluice_cell VALUES (20, 'signals left over', 1, 'true')
 --
-INSERT INTO sluice.sluice_cell VALUES (21, 'last join', 1, '[21,1,1,"all",1799425904199,[1,0,0,1],[[0,0,0,597],[1,3,1,null]]]')
+INSERT INTO sluice.sluice_cell VALUES (20, 'last join', 1, '[20,1,1,"all",1799517501941,[1,0,0,1],[[0,0,0,537],[1,3,2,null]]]')
 --
-INSERT INTO sluice.sluice_cell VALUES (24, 'moving signals', 0, '{"seq":0,"signals":[{"n":7}]}')
+INSERT INTO sluice.sluice_cell VALUES (24, 'moving signals', 0, '{"seq":0,"signals":[{"n":6}]}')
 --
 INSERT INTO sluice.sluice_cell VALUES (24, 'lines', 1, '["one                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                         "]')
 --
-INSERT INTO sluice.sluice_cell VALUES (24, 'moving signals', 2, '{"seq":2,"signals":[{"n":8}]}')
+INSERT INTO sluice.sluice_cell VALUES (24, 'moving signals', 2, '{"seq":2,"signals":[{"n":7}]}')
 --
-INSERT INTO sluice.sluice_cell VALUES (24, 'moving signals', 4, '{"seq":4,"signals":[{"n":9}]}')
+INSERT INTO sluice.sluice_cell VALUES (24, 'moving signals', 4, '{"seq":4,"signals":[{"n":8}]}')
 --
-INSERT INTO sluice.sluice_cell VALUES (19, 'event Progress', 1, '50')
+INSERT INTO sluice.sluice_cell VALUES (17, 'event Progress', 1, '50')
 --
 INSERT INTO sluice.sluice_cell VALUES (22, 'reminded', 1, '1')
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (1, 1, 'sluice-id:"Approval"/mail-1', 'signal', 'Approval', '{"by":"Ada"}', 1799425903222, false, NULL, NULL, NULL)
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (1, 1, 'sluice-id:"Approval"/mail-1', 'signal', 'Approval', '{"by":"Ada"}', 1799517501208, false, NULL, NULL, NULL)
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (2, 12, NULL, 'ask', 'Question', '"when?"', 1799425903341, true, NULL, NULL, NULL)
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (2, 12, 'sluice-id:"Question"/mail-1', 'ask', 'Question', '"when?"', 1799517501572, true, NULL, NULL, NULL)
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (3, 12, 'sluice-id:"Question"/mail-1', 'ask', 'Question', '"when?"', 1799425904037, true, NULL, NULL, NULL)
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (3, 17, 'sluice-id:"Ask"/ask-1', 'ask', 'Ask', '5', 1799517502384, true, NULL, NULL, NULL)
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (4, 19, 'sluice-id:"Ask"/ask-1', 'ask', 'Ask', '5', 1799425904690, true, NULL, NULL, NULL)
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (4, 19, 'sluice-id:"Ask"/ask-1', 'ask', 'Ask', '7', 1799517502413, true, NULL, NULL, NULL)
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (5, 20, 'sluice-id:"Ask"/ask-1', 'ask', 'Ask', '7', 1799425904711, true, NULL, NULL, NULL)
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (5, 20, 'sluice-made:1e9bacb8-791f-4397-b141-070ec8a6465c', 'signal', 'Signed', '"Ada"', 1799517502452, true, NULL, NULL, NULL)
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (6, 21, 'sluice-made:da4ce72d-c10b-4bf9-a0cb-99ad09b63538', 'signal', 'Signed', '"Ada"', 1799425904739, true, NULL, NULL, NULL)
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (9, 24, 'sluice-id:"Say"/again.', 'signal', 'Say', '"again."', 1799517502482, false, '{"workflow":"Chat","version":1,"id":"c","origin":"c/gxazjf1p","input":"null","place":"Listen","payload":"null","cells":{"lines":"[]"},"tags":{},"priority":3,"started_at":1799517502482,"status":"running","since":1799517502482,"wake_at":1799517502482}', 'DWTqDNwmspMdLKTnCXmm4Rg8e3VS7onil/znfa4UQqw=', NULL)
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (10, 24, 'sluice-id:"Say"/again.', 'signal', 'Say', '"again."', 1799425904823, false, '{"workflow":"Chat","version":1,"id":"c","origin":"c/kx6wgdyl","input":"null","place":"Listen","payload":"null","cells":{"lines":"[]"},"tags":{},"priority":3,"started_at":1799425904823,"status":"running","since":1799425904823,"wake_at":1799425904823}', 'DWTqDNwmspMdLKTnCXmm4Rg8e3VS7onil/znfa4UQqw=', NULL)
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (6, 24, 'sluice-id:"Say"/one', 'signal', 'Say', '"one"', 1799517502456, true, NULL, 'B3DDjd9hwi1rF46Cbapaxjjgwn7Ylj2L66z2gzB6zDI=', NULL)
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (7, 24, 'sluice-id:"Say"/one', 'signal', 'Say', '"one"', 1799425904751, true, NULL, 'B3DDjd9hwi1rF46Cbapaxjjgwn7Ylj2L66z2gzB6zDI=', NULL)
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (7, 24, 'sluice-id:"Say"/two', 'signal', 'Say', '"two"', 1799517502471, true, NULL, 'YG4aD9xFhc7qV3zfk8658wfnVlE0XQg06CrkIx7J4jQ=', NULL)
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (8, 24, 'sluice-id:"Say"/two', 'signal', 'Say', '"two"', 1799425904778, true, NULL, 'YG4aD9xFhc7qV3zfk8658wfnVlE0XQg06CrkIx7J4jQ=', NULL)
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (8, 24, 'sluice-id:"Say"/three.', 'signal', 'Say', '"three."', 1799517502475, true, NULL, 'WqsYfypH3BHKD7xtZP4h0Acv+OmM+tPu39B+Pn4H9Mc=', NULL)
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (9, 24, 'sluice-id:"Say"/three.', 'signal', 'Say', '"three."', 1799425904798, true, NULL, 'WqsYfypH3BHKD7xtZP4h0Acv+OmM+tPu39B+Pn4H9Mc=', NULL)
+INSERT INTO sluice.sluice_migration VALUES (1, '2027-01-09 17:58:20.854359+00', 'sluice')
 --
-INSERT INTO sluice.sluice_migration VALUES (1, '2027-01-08 16:31:42.908699+00', 'sluice')
+INSERT INTO sluice.sluice_migration VALUES (2, '2027-01-09 17:58:20.854359+00', 'sluice')
 --
-INSERT INTO sluice.sluice_migration VALUES (2, '2027-01-08 16:31:42.908699+00', 'sluice')
+INSERT INTO sluice.sluice_migration VALUES (3, '2027-01-09 17:58:20.854359+00', 'sluice')
 --
-INSERT INTO sluice.sluice_migration VALUES (3, '2027-01-08 16:31:42.908699+00', 'sluice')
+INSERT INTO sluice.sluice_migration VALUES (4, '2027-01-09 17:58:20.854359+00', 'sluice')
 --
-INSERT INTO sluice.sluice_migration VALUES (4, '2027-01-08 16:31:42.908699+00', 'sluice')
+INSERT INTO sluice.sluice_migration VALUES (5, '2027-01-09 17:58:20.854359+00', 'sluice')
 --
-INSERT INTO sluice.sluice_migration VALUES (5, '2027-01-08 16:31:42.908699+00', 'sluice')
+INSERT INTO sluice.sluice_migration VALUES (6, '2027-01-09 17:58:20.854359+00', 'sluice')
 --
-INSERT INTO sluice.sluice_migration VALUES (6, '2027-01-08 16:31:42.908699+00', 'sluice')
+INSERT INTO sluice.sluice_migration VALUES (7, '2027-01-09 17:58:20.854359+00', 'sluice')
 --
-INSERT INTO sluice.sluice_migration VALUES (7, '2027-01-08 16:31:42.908699+00', 'sluice')
---
-INSERT INTO sluice.sluice_migration VALUES (8, '2027-01-08 16:31:42.908699+00', 'sluice')
+INSERT INTO sluice.sluice_migration VALUES (8, '2027-01-09 17:58:20.854359+00', 'sluice')
 --
 INSERT INTO sluice.sluice_note VALUES ('oldest format that may write', '8')
 --
@@ -1390,57 +1388,59 @@ INSERT INTO sluice.sluice_note VALUES ('added compensations of Ship', '{"all":[]
 --
 INSERT INTO sluice.sluice_note VALUES ('added compensations of Order', '{"all":[],"markedSince":-1}')
 --
+INSERT INTO sluice.sluice_note VALUES ('added compensations of Visa', '{"all":[],"markedSince":-1}')
+--
 INSERT INTO sluice.sluice_note VALUES ('added compensations of Trip', '{"all":[],"markedSince":-1}')
 --
 INSERT INTO sluice.sluice_note VALUES ('added compensations of Approval', '{"all":[],"markedSince":-1}')
 --
-INSERT INTO sluice.sluice_note VALUES ('added compensations of Visa', '{"all":[],"markedSince":-1}')
---
 INSERT INTO sluice.sluice_note VALUES ('added compensations of Chat', '{"all":[],"markedSince":-1}')
---
-INSERT INTO sluice.sluice_note VALUES ('handlers of Trip', '{"Plan":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"compensate\",\"targets\":[\"Pack\",\"Retry\",\"Later\",\"Poll\",\"Ask\",\"Visas\",\"Pay\",\"Decline\",\"Fail\",\"Arrive\"],\"unfinished\":true,\"undo\":true}]}","Pack":"{\"kind\":\"forEach\",\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":false,\"journaled\":true,\"policies\":[]}","Retry":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"retry\"}]}","Later":"{\"kind\":\"task\",\"policies\":[]}","Poll":"{\"kind\":\"poll\",\"failures\":0,\"policies\":[{\"kind\":\"catch\"}]}","Ask":"{\"kind\":\"wait\",\"signals\":[\"Question\"],\"policies\":[]}","Visas":"{\"kind\":\"forEach\",\"callee\":\"Visa\",\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":false,\"journaled\":false,\"policies\":[]}","Pay":"{\"kind\":\"task\",\"policies\":[]}","Decline":"{\"kind\":\"task\",\"policies\":[]}","Fail":"{\"kind\":\"task\",\"policies\":[]}","Arrive":"{\"kind\":\"task\",\"policies\":[]}"}')
 --
 INSERT INTO sluice.sluice_note VALUES ('handlers of Ship', '{"Pick":"{\"kind\":\"wait\",\"signals\":[\"Picked\"],\"policies\":[]}"}')
 --
-INSERT INTO sluice.sluice_note VALUES ('handlers of Visa', '{"Apply":"{\"kind\":\"task\",\"policies\":[]}"}')
---
 INSERT INTO sluice.sluice_note VALUES ('handlers of Order', '{"Choose":"{\"kind\":\"task\",\"policies\":[]}","Charge":"{\"kind\":\"task\",\"policies\":[]}","Approve":"{\"kind\":\"wait\",\"signals\":[\"Approval\"],\"policies\":[{\"kind\":\"timeout\",\"duration\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":2592000000}},{\"kind\":\"catch\"}]}","Call":"{\"kind\":\"call\",\"callee\":\"Ship\",\"policies\":[]}","Book":"{\"kind\":\"split\",\"branches\":[\"flight\",\"hotel\"],\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":[],\"journaled\":[\"flight\"],\"policies\":[]}","Sleep":"{\"kind\":\"wait\",\"signals\":[],\"limit\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":1728000000},\"policies\":[]}","Put":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"catch\",\"tags\":[\"SqlError\"]}]}","Last":"{\"kind\":\"task\",\"policies\":[]}"}')
 --
-INSERT INTO sluice.sluice_note VALUES ('handlers of Approval', '{"Plan":"{\"kind\":\"task\",\"policies\":[],\"hears\":[\"Ask\"]}","Work":"{\"kind\":\"task\",\"policies\":[],\"hears\":[\"Ask\"]}","Try":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"retry\"},{\"kind\":\"after\",\"limit\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":864000000},\"reminder\":\"nudge\"},{\"kind\":\"catch\"}],\"hears\":[\"Ask\"]}","Sign":"{\"kind\":\"forEach\",\"signals\":[\"Signed\"],\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":false,\"journaled\":true,\"policies\":[],\"hears\":[\"Signed\",\"Ask\"]}","Late":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"after\",\"limit\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":1000},\"reminder\":\"nudge\"}],\"hears\":[\"Ask\"]}","Queue":"{\"kind\":\"task\",\"policies\":[],\"hears\":[\"Ask\"]}","Check":"{\"kind\":\"task\",\"policies\":[],\"hears\":[\"Ask\"]}"}')
+INSERT INTO sluice.sluice_note VALUES ('handlers of Visa', '{"Apply":"{\"kind\":\"task\",\"policies\":[]}"}')
 --
 INSERT INTO sluice.sluice_note VALUES ('handlers of Chat', '{"Listen":"{\"kind\":\"wait\",\"signals\":[\"Say\"],\"policies\":[]}","Answer":"{\"kind\":\"task\",\"policies\":[]}","Closing":"{\"kind\":\"wait\",\"signals\":[\"Close\"],\"policies\":[]}"}')
 --
-INSERT INTO sluice.sluice_note VALUES ('version 1 of Order', '{"name":"Order","version":1,"start":"Choose","durable":true,"places":{"Choose":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"how":{"type":"string"},"customer":{"type":"string"}},"required":["customer","how"],"additionalProperties":true}},"targets":["Approve","Book","Call","Charge","Put","Sleep"],"redacted":false},"Charge":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Done"],"redacted":false},"Approve":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Charge","Done"],"redacted":false},"Call":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Done"],"redacted":false},"Book":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Done"],"redacted":false,"kept":{"flight":{"schema":{"definitions":{},"schema":{"type":"string"}},"signal":null}}},"Sleep":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Charge"],"redacted":false},"Put":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Last"],"redacted":false},"Last":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Done"],"redacted":false},"Done":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":[],"redacted":false}},"signals":{"Approval":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"by":{"type":"string"}},"required":["by"],"additionalProperties":true}},"redacted":false}},"cells":{},"tags":{"customer":{"schema":{"definitions":{},"schema":{"type":"string"}}}},"failure":{"definitions":{"CompensationFailedEncoded":{"type":"object","properties":{"_tag":{"type":"string","enum":["CompensationFailed"]},"workflow":{"type":"string"},"runId":{"type":"string"},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}},"exit":{"type":"string"},"failures":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}}},"required":["cause","payload","state","workflow"],"additionalProperties":true}},"untried":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{}},"required":["payload","state","workflow"],"additionalProperties":true}}},"required":["_tag","cause","failures","runId","untried","workflow"],"additionalProperties":true},"RejectedEncoded":{"type":"object","properties":{"_tag":{"type":"string","enum":["Rejected"]},"cause":{}},"required":["_tag","cause"],"additionalProperties":true}},"schema":{"anyOf":[{"$ref":"#/$defs/CompensationFailedEncoded"},{"$ref":"#/$defs/RejectedEncoded"}]}}}')
+INSERT INTO sluice.sluice_note VALUES ('handlers of Approval', '{"Plan":"{\"kind\":\"task\",\"policies\":[],\"hears\":[\"Ask\"]}","Work":"{\"kind\":\"task\",\"policies\":[],\"hears\":[\"Ask\"]}","Try":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"retry\"},{\"kind\":\"after\",\"limit\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":864000000},\"reminder\":\"nudge\"},{\"kind\":\"catch\"}],\"hears\":[\"Ask\"]}","Sign":"{\"kind\":\"forEach\",\"signals\":[\"Signed\"],\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":false,\"journaled\":true,\"policies\":[],\"hears\":[\"Signed\",\"Ask\"]}","Late":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"after\",\"limit\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":1000},\"reminder\":\"nudge\"}],\"hears\":[\"Ask\"]}","Queue":"{\"kind\":\"task\",\"policies\":[],\"hears\":[\"Ask\"]}","Check":"{\"kind\":\"task\",\"policies\":[],\"hears\":[\"Ask\"]}"}')
 --
-INSERT INTO sluice.sluice_note VALUES ('version 1 of Visa', '{"name":"Visa","version":1,"start":"Apply","durable":true,"places":{"Apply":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Granted"],"redacted":false},"Granted":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":[],"redacted":false}},"signals":{},"cells":{},"tags":{},"failure":{"definitions":{"CompensationFailedEncoded":{"type":"object","properties":{"_tag":{"type":"string","enum":["CompensationFailed"]},"workflow":{"type":"string"},"runId":{"type":"string"},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}},"exit":{"type":"string"},"failures":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}}},"required":["cause","payload","state","workflow"],"additionalProperties":true}},"untried":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{}},"required":["payload","state","workflow"],"additionalProperties":true}}},"required":["_tag","cause","failures","runId","untried","workflow"],"additionalProperties":true},"RejectedEncoded":{"type":"object","properties":{"_tag":{"type":"string","enum":["Rejected"]},"cause":{}},"required":["_tag","cause"],"additionalProperties":true}},"schema":{"anyOf":[{"$ref":"#/$defs/CompensationFailedEncoded"},{"$ref":"#/$defs/RejectedEncoded"}]}}}')
---
-INSERT INTO sluice.sluice_note VALUES ('version 1 of Trip', '{"name":"Trip","version":1,"start":"Plan","durable":true,"places":{"Plan":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive","Ask","Decline","Fail","Later","Pack","Pay","Poll","Retry","Visas"],"redacted":false},"Pack":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false,"kept":{"":{"schema":{"definitions":{},"schema":{"type":"string"}},"signal":null}}},"Retry":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Later":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Poll":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Ask":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Visas":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Pay":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Decline":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Fail":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Arrive":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Home"],"redacted":false},"Home":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"with":{"type":"string"},"steps":{"anyOf":[{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]}},"required":["steps","with"],"additionalProperties":true}},"targets":[],"redacted":false}},"signals":{"Question":{"schema":{"definitions":{},"schema":{"type":"string"}},"redacted":false,"reply":{"schema":{"definitions":{},"schema":{"type":"string"}},"redacted":false}}},"cells":{"steps":{"schema":{"definitions":{},"schema":{"anyOf":[{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]}},"redacted":false}},"tags":{},"failure":{"definitions":{"CompensationFailedEncoded":{"type":"object","properties":{"_tag":{"type":"string","enum":["CompensationFailed"]},"workflow":{"type":"string"},"runId":{"type":"string"},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}},"exit":{"type":"string"},"failures":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}}},"required":["cause","payload","state","workflow"],"additionalProperties":true}},"untried":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{}},"required":["payload","state","workflow"],"additionalProperties":true}}},"required":["_tag","cause","failures","runId","untried","workflow"],"additionalProperties":true},"RejectedEncoded":{"type":"object","properties":{"_tag":{"type":"string","enum":["Rejected"]},"cause":{}},"required":["_tag","cause"],"additionalProperties":true}},"schema":{"anyOf":[{"type":"string"},{"$ref":"#/$defs/CompensationFailedEncoded"},{"$ref":"#/$defs/CompensationFailedEncoded"},{"$ref":"#/$defs/RejectedEncoded"}]}}}')
+INSERT INTO sluice.sluice_note VALUES ('handlers of Trip', '{"Plan":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"compensate\",\"targets\":[\"Pack\",\"Retry\",\"Later\",\"Poll\",\"Ask\",\"Visas\",\"Pay\",\"Decline\",\"Fail\",\"Arrive\"],\"unfinished\":true,\"undo\":true}]}","Pack":"{\"kind\":\"forEach\",\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":false,\"journaled\":true,\"policies\":[]}","Retry":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"retry\"}]}","Later":"{\"kind\":\"task\",\"policies\":[]}","Poll":"{\"kind\":\"poll\",\"failures\":0,\"policies\":[{\"kind\":\"catch\"}]}","Ask":"{\"kind\":\"wait\",\"signals\":[\"Question\"],\"policies\":[]}","Visas":"{\"kind\":\"forEach\",\"callee\":\"Visa\",\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":false,\"journaled\":false,\"policies\":[]}","Pay":"{\"kind\":\"task\",\"policies\":[]}","Decline":"{\"kind\":\"task\",\"policies\":[]}","Fail":"{\"kind\":\"task\",\"policies\":[]}","Arrive":"{\"kind\":\"task\",\"policies\":[]}"}')
 --
 INSERT INTO sluice.sluice_note VALUES ('version 1 of Ship', '{"name":"Ship","version":1,"start":"Pick","durable":true,"places":{"Pick":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Shipped"],"redacted":false},"Shipped":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":[],"redacted":false}},"signals":{"Picked":{"schema":{"definitions":{},"schema":{"type":"null"}},"redacted":false}},"cells":{},"tags":{},"failure":{"definitions":{"CompensationFailedEncoded":{"type":"object","properties":{"_tag":{"type":"string","enum":["CompensationFailed"]},"workflow":{"type":"string"},"runId":{"type":"string"},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}},"exit":{"type":"string"},"failures":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}}},"required":["cause","payload","state","workflow"],"additionalProperties":true}},"untried":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{}},"required":["payload","state","workflow"],"additionalProperties":true}}},"required":["_tag","cause","failures","runId","untried","workflow"],"additionalProperties":true},"RejectedEncoded":{"type":"object","properties":{"_tag":{"type":"string","enum":["Rejected"]},"cause":{}},"required":["_tag","cause"],"additionalProperties":true}},"schema":{"anyOf":[{"$ref":"#/$defs/CompensationFailedEncoded"},{"$ref":"#/$defs/RejectedEncoded"}]}}}')
 --
 INSERT INTO sluice.sluice_note VALUES ('version 1 of Chat', '{"name":"Chat","version":1,"start":"Listen","durable":true,"places":{"Listen":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Answer"],"redacted":false},"Answer":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Closing","Listen"],"redacted":false},"Closing":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Closed"],"redacted":false},"Closed":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":[],"redacted":false}},"signals":{"Say":{"schema":{"definitions":{},"schema":{"type":"string"}},"redacted":false},"Close":{"schema":{"definitions":{},"schema":{"type":"null"}},"redacted":false}},"cells":{"lines":{"schema":{"definitions":{},"schema":{"type":"array","items":{"type":"string"}}},"redacted":false}},"streamed":{"Token":{"schema":{"definitions":{},"schema":{"type":"string"}},"redacted":false}},"tags":{},"failure":{"definitions":{"CompensationFailedEncoded":{"type":"object","properties":{"_tag":{"type":"string","enum":["CompensationFailed"]},"workflow":{"type":"string"},"runId":{"type":"string"},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}},"exit":{"type":"string"},"failures":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}}},"required":["cause","payload","state","workflow"],"additionalProperties":true}},"untried":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{}},"required":["payload","state","workflow"],"additionalProperties":true}}},"required":["_tag","cause","failures","runId","untried","workflow"],"additionalProperties":true},"RejectedEncoded":{"type":"object","properties":{"_tag":{"type":"string","enum":["Rejected"]},"cause":{}},"required":["_tag","cause"],"additionalProperties":true}},"schema":{"anyOf":[{"$ref":"#/$defs/CompensationFailedEncoded"},{"$ref":"#/$defs/RejectedEncoded"}]}}}')
 --
-INSERT INTO sluice.sluice_note VALUES ('payload limit of Trip', '1048576')
+INSERT INTO sluice.sluice_note VALUES ('version 1 of Visa', '{"name":"Visa","version":1,"start":"Apply","durable":true,"places":{"Apply":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Granted"],"redacted":false},"Granted":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":[],"redacted":false}},"signals":{},"cells":{},"tags":{},"failure":{"definitions":{"CompensationFailedEncoded":{"type":"object","properties":{"_tag":{"type":"string","enum":["CompensationFailed"]},"workflow":{"type":"string"},"runId":{"type":"string"},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}},"exit":{"type":"string"},"failures":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}}},"required":["cause","payload","state","workflow"],"additionalProperties":true}},"untried":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{}},"required":["payload","state","workflow"],"additionalProperties":true}}},"required":["_tag","cause","failures","runId","untried","workflow"],"additionalProperties":true},"RejectedEncoded":{"type":"object","properties":{"_tag":{"type":"string","enum":["Rejected"]},"cause":{}},"required":["_tag","cause"],"additionalProperties":true}},"schema":{"anyOf":[{"$ref":"#/$defs/CompensationFailedEncoded"},{"$ref":"#/$defs/RejectedEncoded"}]}}}')
 --
-INSERT INTO sluice.sluice_note VALUES ('payload limit of Order', '1048576')
---
-INSERT INTO sluice.sluice_note VALUES ('version 1 of Approval', '{"name":"Approval","version":1,"start":"Plan","durable":true,"places":{"Plan":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"way":{"type":"string","enum":["Work","Try","Sign","Late","Queue"]},"team":{"type":"string"}},"required":["team","way"],"additionalProperties":true}},"targets":["Late","Queue","Sign","Try","Work"],"redacted":false},"Work":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false},"Try":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false},"Sign":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false,"kept":{"":{"schema":{"definitions":{},"schema":{"type":"string"}},"signal":"Signed"}}},"Late":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false},"Queue":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false},"Check":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Approved"],"redacted":false},"Approved":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"by":{"type":"string"},"asked":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991},"reminded":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"required":["asked","by","reminded"],"additionalProperties":true}},"targets":[],"redacted":false}},"signals":{"Ask":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"redacted":false,"reply":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"redacted":false}},"Signed":{"schema":{"definitions":{},"schema":{"type":"string"}},"redacted":false}},"cells":{"asked":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"redacted":false},"reminded":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"redacted":false}},"events":{"Progress":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"redacted":false}},"tags":{"team":{"schema":{"definitions":{},"schema":{"type":"string"}}}},"failure":{"definitions":{"CompensationFailedEncoded":{"type":"object","properties":{"_tag":{"type":"string","enum":["CompensationFailed"]},"workflow":{"type":"string"},"runId":{"type":"string"},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}},"exit":{"type":"string"},"failures":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}}},"required":["cause","payload","state","workflow"],"additionalProperties":true}},"untried":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{}},"required":["payload","state","workflow"],"additionalProperties":true}}},"required":["_tag","cause","failures","runId","untried","workflow"],"additionalProperties":true},"RejectedEncoded":{"type":"object","properties":{"_tag":{"type":"string","enum":["Rejected"]},"cause":{}},"required":["_tag","cause"],"additionalProperties":true}},"schema":{"anyOf":[{"$ref":"#/$defs/CompensationFailedEncoded"},{"$ref":"#/$defs/RejectedEncoded"}]}}}')
---
-INSERT INTO sluice.sluice_note VALUES ('payload limit of Visa', '1048576')
+INSERT INTO sluice.sluice_note VALUES ('version 1 of Order', '{"name":"Order","version":1,"start":"Choose","durable":true,"places":{"Choose":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"how":{"type":"string"},"customer":{"type":"string"}},"required":["customer","how"],"additionalProperties":true}},"targets":["Approve","Book","Call","Charge","Put","Sleep"],"redacted":false},"Charge":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Done"],"redacted":false},"Approve":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Charge","Done"],"redacted":false},"Call":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Done"],"redacted":false},"Book":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Done"],"redacted":false,"kept":{"flight":{"schema":{"definitions":{},"schema":{"type":"string"}},"signal":null}}},"Sleep":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Charge"],"redacted":false},"Put":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Last"],"redacted":false},"Last":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Done"],"redacted":false},"Done":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":[],"redacted":false}},"signals":{"Approval":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"by":{"type":"string"}},"required":["by"],"additionalProperties":true}},"redacted":false}},"cells":{},"tags":{"customer":{"schema":{"definitions":{},"schema":{"type":"string"}}}},"failure":{"definitions":{"CompensationFailedEncoded":{"type":"object","properties":{"_tag":{"type":"string","enum":["CompensationFailed"]},"workflow":{"type":"string"},"runId":{"type":"string"},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}},"exit":{"type":"string"},"failures":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}}},"required":["cause","payload","state","workflow"],"additionalProperties":true}},"untried":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{}},"required":["payload","state","workflow"],"additionalProperties":true}}},"required":["_tag","cause","failures","runId","untried","workflow"],"additionalProperties":true},"RejectedEncoded":{"type":"object","properties":{"_tag":{"type":"string","enum":["Rejected"]},"cause":{}},"required":["_tag","cause"],"additionalProperties":true}},"schema":{"anyOf":[{"$ref":"#/$defs/CompensationFailedEncoded"},{"$ref":"#/$defs/RejectedEncoded"}]}}}')
 --
 INSERT INTO sluice.sluice_note VALUES ('payload limit of Ship', '1048576')
 --
 INSERT INTO sluice.sluice_note VALUES ('payload limit of Chat', '1048576')
 --
+INSERT INTO sluice.sluice_note VALUES ('version 1 of Trip', '{"name":"Trip","version":1,"start":"Plan","durable":true,"places":{"Plan":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive","Ask","Decline","Fail","Later","Pack","Pay","Poll","Retry","Visas"],"redacted":false},"Pack":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false,"kept":{"":{"schema":{"definitions":{},"schema":{"type":"string"}},"signal":null}}},"Retry":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Later":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Poll":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Ask":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Visas":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Pay":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Decline":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Fail":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Arrive":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Home"],"redacted":false},"Home":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"with":{"type":"string"},"steps":{"anyOf":[{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]}},"required":["steps","with"],"additionalProperties":true}},"targets":[],"redacted":false}},"signals":{"Question":{"schema":{"definitions":{},"schema":{"type":"string"}},"redacted":false,"reply":{"schema":{"definitions":{},"schema":{"type":"string"}},"redacted":false}}},"cells":{"steps":{"schema":{"definitions":{},"schema":{"anyOf":[{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]}},"redacted":false}},"tags":{},"failure":{"definitions":{"CompensationFailedEncoded":{"type":"object","properties":{"_tag":{"type":"string","enum":["CompensationFailed"]},"workflow":{"type":"string"},"runId":{"type":"string"},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}},"exit":{"type":"string"},"failures":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}}},"required":["cause","payload","state","workflow"],"additionalProperties":true}},"untried":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{}},"required":["payload","state","workflow"],"additionalProperties":true}}},"required":["_tag","cause","failures","runId","untried","workflow"],"additionalProperties":true},"RejectedEncoded":{"type":"object","properties":{"_tag":{"type":"string","enum":["Rejected"]},"cause":{}},"required":["_tag","cause"],"additionalProperties":true}},"schema":{"anyOf":[{"type":"string"},{"$ref":"#/$defs/CompensationFailedEncoded"},{"$ref":"#/$defs/CompensationFailedEncoded"},{"$ref":"#/$defs/RejectedEncoded"}]}}}')
+--
+INSERT INTO sluice.sluice_note VALUES ('version 1 of Approval', '{"name":"Approval","version":1,"start":"Plan","durable":true,"places":{"Plan":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"way":{"type":"string","enum":["Work","Try","Sign","Late","Queue"]},"team":{"type":"string"}},"required":["team","way"],"additionalProperties":true}},"targets":["Late","Queue","Sign","Try","Work"],"redacted":false},"Work":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false},"Try":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false},"Sign":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false,"kept":{"":{"schema":{"definitions":{},"schema":{"type":"string"}},"signal":"Signed"}}},"Late":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false},"Queue":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false},"Check":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Approved"],"redacted":false},"Approved":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"by":{"type":"string"},"asked":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991},"reminded":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"required":["asked","by","reminded"],"additionalProperties":true}},"targets":[],"redacted":false}},"signals":{"Ask":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"redacted":false,"reply":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"redacted":false}},"Signed":{"schema":{"definitions":{},"schema":{"type":"string"}},"redacted":false}},"cells":{"asked":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"redacted":false},"reminded":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"redacted":false}},"events":{"Progress":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"redacted":false}},"tags":{"team":{"schema":{"definitions":{},"schema":{"type":"string"}}}},"failure":{"definitions":{"CompensationFailedEncoded":{"type":"object","properties":{"_tag":{"type":"string","enum":["CompensationFailed"]},"workflow":{"type":"string"},"runId":{"type":"string"},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}},"exit":{"type":"string"},"failures":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}}},"required":["cause","payload","state","workflow"],"additionalProperties":true}},"untried":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{}},"required":["payload","state","workflow"],"additionalProperties":true}}},"required":["_tag","cause","failures","runId","untried","workflow"],"additionalProperties":true},"RejectedEncoded":{"type":"object","properties":{"_tag":{"type":"string","enum":["Rejected"]},"cause":{}},"required":["_tag","cause"],"additionalProperties":true}},"schema":{"anyOf":[{"$ref":"#/$defs/CompensationFailedEncoded"},{"$ref":"#/$defs/RejectedEncoded"}]}}}')
+--
 INSERT INTO sluice.sluice_note VALUES ('payload limit of Approval', '1048576')
 --
 INSERT INTO sluice.sluice_note VALUES ('limits of Order', '{"tags":["customer"],"concurrency":1}')
+--
+INSERT INTO sluice.sluice_note VALUES ('payload limit of Visa', '1048576')
+--
+INSERT INTO sluice.sluice_note VALUES ('payload limit of Trip', '1048576')
+--
+INSERT INTO sluice.sluice_note VALUES ('queues of Approval', 'present')
+--
+INSERT INTO sluice.sluice_note VALUES ('payload limit of Order', '1048576')
 --
 INSERT INTO sluice.sluice_note VALUES ('queues of Order', 'present')
 --
 INSERT INTO sluice.sluice_note VALUES ('limits of Approval', '{"tags":["team"],"concurrency":4}')
 --
-INSERT INTO sluice.sluice_note VALUES ('queues of Approval', 'present')
+INSERT INTO sluice.sluice_part VALUES (13, 0, 1, 'Plan', 'target', 'Visas', '"Visas"', true, NULL)
 --
 INSERT INTO sluice.sluice_part VALUES (8, 0, 1, 'Plan', 'target', 'Pack', '"Pack"', true, NULL)
 --
@@ -1450,197 +1450,195 @@ INSERT INTO sluice.sluice_part VALUES (10, 0, 1, 'Plan', 'target', 'Later', '"La
 --
 INSERT INTO sluice.sluice_part VALUES (11, 0, 1, 'Plan', 'target', 'Poll', '"Poll"', true, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (13, 0, 1, 'Plan', 'target', 'Visas', '"Visas"', true, NULL)
+INSERT INTO sluice.sluice_part VALUES (12, 0, 1, 'Plan', 'target', 'Ask', '"Ask"', true, NULL)
 --
 INSERT INTO sluice.sluice_part VALUES (14, 0, 1, 'Plan', 'target', 'Pay', '"Pay"', true, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (13, 1, 0, 'Visas', 'run', 't-Visas/w69ndqsk/1/1.Chad', '"Visa"', true, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (13, 1, -1, 'Visas', 'called', 't-Visas/w69ndqsk/1/1.Chad', '{"index":0}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (13, 1, -1500000000, 'Visas', 'list', '', '{"version":1,"isComplete":true,"items":["Chad","Mali"]}', false, NULL)
 --
 INSERT INTO sluice.sluice_part VALUES (15, 0, 1, 'Plan', 'target', 'Arrive', '"Arrive"', true, NULL)
 --
 INSERT INTO sluice.sluice_part VALUES (8, 1, -1500000000, 'Pack', 'list', '', '{"version":1,"isComplete":true,"items":["map","tent"]}', false, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (13, 1, 0, 'Visas', 'run', 't-Visas/ovinsoef/1/1.Chad', '"Visa"', true, NULL)
+INSERT INTO sluice.sluice_part VALUES (12, 2139095040, 2, 'Ask', 'reply', '2', '"when? is unknown"', false, '1')
 --
-INSERT INTO sluice.sluice_part VALUES (13, 1, -1, 'Visas', 'called', 't-Visas/ovinsoef/1/1.Chad', '{"index":0}', false, NULL)
+INSERT INTO sluice.sluice_part VALUES (13, 1, 1, 'Visas', 'run', 't-Visas/w69ndqsk/1/1.Mali', '"Visa"', true, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (13, 1, -1500000000, 'Visas', 'list', '', '{"version":1,"isComplete":true,"items":["Chad","Mali"]}', false, NULL)
+INSERT INTO sluice.sluice_part VALUES (13, 1, -2, 'Visas', 'called', 't-Visas/w69ndqsk/1/1.Mali', '{"index":1}', false, NULL)
 --
 INSERT INTO sluice.sluice_part VALUES (8, 1, 0, 'Pack', 'item', 'map', '{"index":0,"item":"map","value":"\"map\""}', false, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (12, 0, 1, 'Plan', 'target', 'Ask', '"Ask"', true, NULL)
---
-INSERT INTO sluice.sluice_part VALUES (13, 1, 1, 'Visas', 'run', 't-Visas/ovinsoef/1/1.Mali', '"Visa"', true, NULL)
---
-INSERT INTO sluice.sluice_part VALUES (13, 1, -2, 'Visas', 'called', 't-Visas/ovinsoef/1/1.Mali', '{"index":1}', false, NULL)
---
-INSERT INTO sluice.sluice_part VALUES (3, 1, 0, 'Call', 'run', 'o-Call/doqrlmy3/1/1', '"Ship"', true, NULL)
+INSERT INTO sluice.sluice_part VALUES (3, 1, 0, 'Call', 'run', 'o-Call/4uc1bd9m/1/1', '"Ship"', true, NULL)
 --
 INSERT INTO sluice.sluice_part VALUES (4, 1, 0, 'Book', 'branch', 'flight', '"LH 1"', false, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (12, 2139095040, 3, 'Ask', 'reply', '3', '"when? is unknown"', false, '1')
+INSERT INTO sluice.sluice_part VALUES (20, 1, -1500000000, 'Sign', 'list', '', '{"version":1,"isComplete":true,"items":["Ada","Bob"]}', false, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (21, 1, -1500000000, 'Sign', 'list', '', '{"version":1,"isComplete":true,"items":["Ada","Bob"]}', false, NULL)
+INSERT INTO sluice.sluice_part VALUES (17, 2139095040, 3, 'Work', 'reply', '3', '5', false, '1')
 --
-INSERT INTO sluice.sluice_part VALUES (19, 2139095040, 4, 'Work', 'reply', '4', '5', false, '1')
+INSERT INTO sluice.sluice_part VALUES (19, 2139095040, 4, 'Try', 'reply', '4', '7', false, '1')
 --
-INSERT INTO sluice.sluice_part VALUES (20, 2139095040, 5, 'Try', 'reply', '5', '7', false, '1')
+INSERT INTO sluice.sluice_part VALUES (20, 1, 0, 'Sign', 'item', 'Ada', '{"index":0,"item":"Ada","value":"\"Ada\""}', false, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (21, 1, 0, 'Sign', 'item', 'Ada', '{"index":0,"item":"Ada","value":"\"Ada\""}', false, NULL)
+INSERT INTO sluice.sluice_part VALUES (20, 2130706432, 5, '', 'left', 'Signed', '"Ada"', false, '{"at":1799517502452,"isSecret":false,"reason":"unjoined","seq":1}')
 --
-INSERT INTO sluice.sluice_part VALUES (21, 2130706432, 6, '', 'left', 'Signed', '"Ada"', false, '{"at":1799425904739,"isSecret":false,"reason":"unjoined","seq":1}')
+INSERT INTO sluice.sluice_process OVERRIDING SYSTEM VALUE VALUES (1, 42, 100, '2027-01-09 17:58:14.13231+00', false, '2027-01-09 17:58:25.449817+00', NULL)
 --
-INSERT INTO sluice.sluice_process OVERRIDING SYSTEM VALUE VALUES (1, 44, 100, '2027-01-08 16:31:36.250377+00', false, '2027-01-08 16:31:47.804452+00', NULL)
+INSERT INTO sluice.sluice_receipt VALUES (1, 65, 'ce3f6ab9-1804-4683-a492-e9e120849e8e')
 --
-INSERT INTO sluice.sluice_receipt VALUES (1, 74, '4c4cf34c-40a1-4db5-9e68-724661239c0c')
+INSERT INTO sluice.sluice_receipt VALUES (1, 66, 'ce3f6ab9-1804-4683-a492-e9e120849e8e')
 --
-INSERT INTO sluice.sluice_receipt VALUES (1, 75, '4c4cf34c-40a1-4db5-9e68-724661239c0c')
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (13, 'Trip', 't-Visas', 1, '"Visas"', 1799517501358, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1799517501358, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, 'adf262f6-4498-4409-9d05-f1a25d0b5e17 1', 't-Visas/w69ndqsk', false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (16, 'Visa', 't-Visas/ovinsoef/1/1.Chad', 1, '"Chad"', 1799425903902, NULL, NULL, 13, '{}', NULL, false, false, 3, NULL, 'running', 1799425903902, NULL, '{}', NULL, NULL, 1, 0, NULL, 0, NULL, 't-Visas/ovinsoef/1/1.Chad', false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (8, 'Trip', 't-Pack', 1, '"Pack"', 1799517501228, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1799517501228, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, 'adf262f6-4498-4409-9d05-f1a25d0b5e17 2', 't-Pack/kmi0hnw0', false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (8, 'Trip', 't-Pack', 1, '"Pack"', 1799425903236, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1799425903236, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, '54b70470-c374-47d9-8073-1a3af1dbb5ce 1', 't-Pack/x19ej4mk', false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (14, 'Trip', 't-Pay', 1, '"Pay"', 1799517501430, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1799517501430, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, 'adf262f6-4498-4409-9d05-f1a25d0b5e17 7', 't-Pay/d4b5q1nr', false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (13, 'Trip', 't-Visas', 1, '"Visas"', 1799425903308, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1799425903308, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, '54b70470-c374-47d9-8073-1a3af1dbb5ce 5', 't-Visas/ovinsoef', false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (7, 'Order', 'o-second', 1, '{"how":"Charge","customer":"Charge"}', 1799517501203, NULL, NULL, NULL, '{"customer": "\"Charge\""}', '["\"Charge\""]', false, false, 3, NULL, 'queued', 1799517501658, NULL, '{}', NULL, NULL, NULL, 0, 'Choose', 0, 'adf262f6-4498-4409-9d05-f1a25d0b5e17 14', 'o-second/8w2qzpou', false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (14, 'Trip', 't-Pay', 1, '"Pay"', 1799425903319, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1799425903319, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, '54b70470-c374-47d9-8073-1a3af1dbb5ce 6', 't-Pay/j97kdfly', false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (2, 'Order', 'o-Approve', 1, '{"how":"Approve","customer":"Approve"}', 1799517501165, NULL, NULL, NULL, '{"customer": "\"Approve\""}', '["\"Approve\""]', true, false, 3, NULL, 'waiting', 1799517501791, 1802109501789, '{Approval}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{"1":1802109501789},"pausable":[1],"tries":{},"layers":{"timeout 2592000000":1}}', NULL, NULL, 1, 'Approve', 0, 'adf262f6-4498-4409-9d05-f1a25d0b5e17 27 0karrct06c94lm', 'o-Approve/2yddoc75', false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (9, 'Trip', 't-Retry', 1, '"Retry"', 1799425903260, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1799425903806, 1801153903804, '{}', '{"attempt":1,"begun":1,"parts":0,"over":{},"limits":{"-1":1801153903804},"tries":{"1":{"count":1,"since":1799425903803,"failed":0,"error":"string"}},"layers":{"retry":1}}', NULL, NULL, 1, 'Retry', 0, '54b70470-c374-47d9-8073-1a3af1dbb5ce 8 1fh5gki1q2bd85', 't-Retry/aypk310o', false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (9, 'Trip', 't-Retry', 1, '"Retry"', 1799517501284, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1799517501683, 1801245501680, '{}', '{"attempt":1,"begun":1,"parts":0,"over":{},"limits":{"-1":1801245501680},"tries":{"1":{"count":1,"since":1799517501679,"failed":0,"error":"string"}},"layers":{"retry":1}}', NULL, NULL, 1, 'Retry', 0, 'adf262f6-4498-4409-9d05-f1a25d0b5e17 16 1fh5gki1q2bd85', 't-Retry/slc46uba', false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (10, 'Trip', 't-Later', 1, '"Later"', 1799425903293, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1799425903808, 1801153903808, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{"-1":1801153903808},"tries":{}}', NULL, NULL, 2, 'Arrive', 0, '54b70470-c374-47d9-8073-1a3af1dbb5ce 9 1fh5gki1q2bd85', 't-Later/0136zize', false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (10, 'Trip', 't-Later', 1, '"Later"', 1799517501307, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1799517501685, 1801245501685, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{"-1":1801245501685},"tries":{}}', NULL, NULL, 2, 'Arrive', 0, 'adf262f6-4498-4409-9d05-f1a25d0b5e17 17 1fh5gki1q2bd85', 't-Later/n2cgf9gc', false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (11, 'Trip', 't-Poll', 1, '"Poll"', 1799425903298, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1799425903810, 1801153903810, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{"-1":1801153903810},"tries":{"0":{"count":1,"since":1799425903810,"failed":0}}}', NULL, NULL, 1, 'Poll', 0, '54b70470-c374-47d9-8073-1a3af1dbb5ce 10 1fh5gki1q2bd85', 't-Poll/bnwxyi9c', false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (11, 'Trip', 't-Poll', 1, '"Poll"', 1799517501322, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1799517501690, 1801245501689, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{"-1":1801245501689},"tries":{"0":{"count":1,"since":1799517501689,"failed":0}}}', NULL, NULL, 1, 'Poll', 0, 'adf262f6-4498-4409-9d05-f1a25d0b5e17 18 1fh5gki1q2bd85', 't-Poll/9t2xntsg', false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (15, 'Trip', 't-Arrive', 1, '"Arrive"', 1799425903330, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'done', 1799425903821, NULL, '{}', NULL, NULL, NULL, 2, 'Home', 0, '54b70470-c374-47d9-8073-1a3af1dbb5ce 11', 't-Arrive/xr2wzbku', false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (12, 'Trip', 't-Ask', 1, '"Ask"', 1799517501330, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1799517501697, NULL, '{Question}', '{"attempt":0,"begun":1,"parts":1,"over":{},"limits":{},"tries":{},"keyHolder":"signal","firstCall":{"life":1,"signal":2,"hasStayed":true}}', NULL, NULL, 1, 'Ask', 0, 'adf262f6-4498-4409-9d05-f1a25d0b5e17 19 1fh5gki1q2bd85', 't-Ask/qr9fedgs', false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (17, 'Visa', 't-Visas/ovinsoef/1/1.Mali', 1, '"Mali"', 1799425903983, NULL, NULL, 13, '{}', NULL, false, false, 3, NULL, 'running', 1799425903983, NULL, '{}', NULL, NULL, 1, 0, NULL, 0, NULL, 't-Visas/ovinsoef/1/1.Mali', false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (15, 'Trip', 't-Arrive', 1, '"Arrive"', 1799517501515, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'done', 1799517501724, NULL, '{}', NULL, NULL, NULL, 2, 'Home', 0, 'adf262f6-4498-4409-9d05-f1a25d0b5e17 20', 't-Arrive/4xdhk091', false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (7, 'Order', 'o-second', 1, '{"how":"Charge","customer":"Charge"}', 1799425903213, NULL, NULL, NULL, '{"customer": "\"Charge\""}', '["\"Charge\""]', false, false, 3, NULL, 'queued', 1799425903956, NULL, '{}', NULL, NULL, NULL, 0, 'Choose', 0, '54b70470-c374-47d9-8073-1a3af1dbb5ce 19', 'o-second/jifijo2l', false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (21, 'Ship', 'o-Call/4uc1bd9m/1/1', 1, '"Call"', 1799517501844, NULL, NULL, 3, '{}', NULL, false, false, 3, NULL, 'waiting', 1799517501861, NULL, '{Picked}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{}}', NULL, NULL, 0, 'Pick', 0, 'adf262f6-4498-4409-9d05-f1a25d0b5e17 31 0ru46be121obah', 'o-Call/4uc1bd9m/1/1', false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (1, 'Order', 'o-Charge', 1, '{"how":"Charge","customer":"Charge"}', 1799425903158, NULL, NULL, NULL, '{"customer": "\"Charge\""}', '["\"Charge\""]', true, false, 3, NULL, 'running', 1799425903956, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, '54b70470-c374-47d9-8073-1a3af1dbb5ce 21', 'o-Charge/bfyrk95d', false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (4, 'Order', 'o-Book', 1, '{"how":"Book","customer":"Book"}', 1799517501181, NULL, NULL, NULL, '{"customer": "\"Book\""}', '["\"Book\""]', true, false, 3, NULL, 'running', 1799517501657, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, 'adf262f6-4498-4409-9d05-f1a25d0b5e17 23', 'o-Book/p8djmc9z', false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (12, 'Trip', 't-Ask', 1, '"Ask"', 1799425903302, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1799425904084, NULL, '{Question}', '{"attempt":0,"begun":1,"parts":1,"over":{},"limits":{},"tries":{},"keyHolder":"signal","firstCall":{"life":1,"signal":3,"hasStayed":true}}', NULL, NULL, 1, 'Ask', 0, '54b70470-c374-47d9-8073-1a3af1dbb5ce 30 1fh5gki1q2bd85', 't-Ask/hilsuoqm', false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (1, 'Order', 'o-Charge', 1, '{"how":"Charge","customer":"Charge"}', 1799517501112, NULL, NULL, NULL, '{"customer": "\"Charge\""}', '["\"Charge\""]', true, false, 3, NULL, 'running', 1799517501658, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, 'adf262f6-4498-4409-9d05-f1a25d0b5e17 25', 'o-Charge/01r4d71g', false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (4, 'Order', 'o-Book', 1, '{"how":"Book","customer":"Book"}', 1799425903189, NULL, NULL, NULL, '{"customer": "\"Book\""}', '["\"Book\""]', true, false, 3, NULL, 'running', 1799425903956, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, '54b70470-c374-47d9-8073-1a3af1dbb5ce 24', 'o-Book/31b0fk57', false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (3, 'Order', 'o-Call', 1, '{"how":"Call","customer":"Call"}', 1799517501175, NULL, NULL, NULL, '{"customer": "\"Call\""}', '["\"Call\""]', true, false, 3, NULL, 'waiting', 1799517501868, NULL, '{o-Call/4uc1bd9m/1/1}', '{"attempt":0,"begun":1,"parts":1,"over":{},"limits":{},"tries":{}}', NULL, NULL, 1, 'Call', 0, 'adf262f6-4498-4409-9d05-f1a25d0b5e17 32 0karrct06c94lm', 'o-Call/4uc1bd9m', false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (3, 'Order', 'o-Call', 1, '{"how":"Call","customer":"Call"}', 1799425903184, NULL, NULL, NULL, '{"customer": "\"Call\""}', '["\"Call\""]', true, false, 3, NULL, 'waiting', 1799425904094, NULL, '{o-Call/doqrlmy3/1/1}', '{"attempt":0,"begun":1,"parts":1,"over":{},"limits":{},"tries":{}}', NULL, NULL, 1, 'Call', 0, '54b70470-c374-47d9-8073-1a3af1dbb5ce 31 0karrct06c94lm', 'o-Call/doqrlmy3', false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (20, 'Approval', 'a-Sign', 1, '{"way":"Sign","team":"blue"}', 1799517501818, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'waiting', 1799517502478, NULL, '{Signed,Ask}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{}}', NULL, NULL, 1, 'Sign', 0, 'adf262f6-4498-4409-9d05-f1a25d0b5e17 46 1r8arp107ar4z8', 'a-Sign/g03z52vf', false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (6, 'Order', 'o-Put', 1, '{"how":"Put","customer":"Put"}', 1799425903205, NULL, NULL, NULL, '{"customer": "\"Put\""}', '["\"Put\""]', true, false, 3, NULL, 'running', 1799425903956, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, '54b70470-c374-47d9-8073-1a3af1dbb5ce 26', 'o-Put/071ha51d', false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (22, 'Approval', 'a-Late', 1, '{"way":"Late","team":"blue"}', 1799517501848, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'running', 1799517501879, NULL, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{},"tries":{},"heard":{"since":1799517501927,"times":{"1000":{"at":1801245502936,"calls":1}}},"durations":["1000"],"timers":[{"id":"remind nudge","name":"1000","limit":"1000"}]}', NULL, 1, 1, NULL, 0, 'adf262f6-4498-4409-9d05-f1a25d0b5e17 56', 'a-Late/b6bcj8l7', false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (2, 'Order', 'o-Approve', 1, '{"how":"Approve","customer":"Approve"}', 1799425903177, NULL, NULL, NULL, '{"customer": "\"Approve\""}', '["\"Approve\""]', true, false, 3, NULL, 'waiting', 1799425904026, 1802017904025, '{Approval}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{"1":1802017904025},"pausable":[1],"tries":{},"layers":{"timeout 2592000000":1}}', NULL, NULL, 1, 'Approve', 0, '54b70470-c374-47d9-8073-1a3af1dbb5ce 27 0karrct06c94lm', 'o-Approve/b9nfxxwq', false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (17, 'Approval', 'a-Work', 1, '{"way":"Work","team":"blue"}', 1799517501753, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'running', 1799517501827, NULL, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{},"tries":{}}', NULL, 1, 1, NULL, 0, 'adf262f6-4498-4409-9d05-f1a25d0b5e17 54', 'a-Work/gdt8r5se', false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (5, 'Order', 'o-Sleep', 1, '{"how":"Sleep","customer":"Sleep"}', 1799425903195, NULL, NULL, NULL, '{"customer": "\"Sleep\""}', '["\"Sleep\""]', true, false, 3, NULL, 'waiting', 1799425904031, 1801153904030, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{"0":1801153904030},"tries":{},"durations":["wait"],"timers":[{"id":"state last","name":"wait","limit":"1728000000"}]}', NULL, NULL, 1, 'Sleep', 0, '54b70470-c374-47d9-8073-1a3af1dbb5ce 28 0karrct06c94lm', 'o-Sleep/moy6agm0', false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (16, 'Visa', 't-Visas/w69ndqsk/1/1.Chad', 1, '"Chad"', 1799517501699, NULL, NULL, 13, '{}', NULL, false, false, 3, NULL, 'running', 1799517501699, NULL, '{}', NULL, NULL, 1, 0, NULL, 0, NULL, 't-Visas/w69ndqsk/1/1.Chad', false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (18, 'Ship', 'o-Call/doqrlmy3/1/1', 1, '"Call"', 1799425904053, NULL, NULL, 3, '{}', NULL, false, false, 3, NULL, 'waiting', 1799425904074, NULL, '{Picked}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{}}', NULL, NULL, 0, 'Pick', 0, '54b70470-c374-47d9-8073-1a3af1dbb5ce 29 0ru46be121obah', 'o-Call/doqrlmy3/1/1', false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (6, 'Order', 'o-Put', 1, '{"how":"Put","customer":"Put"}', 1799517501196, NULL, NULL, NULL, '{"customer": "\"Put\""}', '["\"Put\""]', true, false, 3, NULL, 'running', 1799517501658, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, 'adf262f6-4498-4409-9d05-f1a25d0b5e17 26', 'o-Put/5gcdc34f', false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (24, 'Chat', 'c', 1, 'null', 1799425904752, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1799425904926, NULL, '{Close}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{}}', NULL, NULL, 6, 'Closing', 0, '54b70470-c374-47d9-8073-1a3af1dbb5ce 54 1w2b0c71eq0c7l', 'c/wt2bq2hj', false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (18, 'Visa', 't-Visas/w69ndqsk/1/1.Mali', 1, '"Mali"', 1799517501770, NULL, NULL, 13, '{}', NULL, false, false, 3, NULL, 'running', 1799517501770, NULL, '{}', NULL, NULL, 1, 0, NULL, 0, NULL, 't-Visas/w69ndqsk/1/1.Mali', false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (19, 'Approval', 'a-Work', 1, '{"way":"Work","team":"blue"}', 1799425904103, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'running', 1799425904127, NULL, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{},"tries":{}}', NULL, 1, 1, NULL, 0, '54b70470-c374-47d9-8073-1a3af1dbb5ce 55', 'a-Work/fipcnbu8', false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (5, 'Order', 'o-Sleep', 1, '{"how":"Sleep","customer":"Sleep"}', 1799517501191, NULL, NULL, NULL, '{"customer": "\"Sleep\""}', '["\"Sleep\""]', true, false, 3, NULL, 'waiting', 1799517501797, 1801245501796, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{"0":1801245501796},"tries":{},"durations":["wait"],"timers":[{"id":"state last","name":"wait","limit":"1728000000"}]}', NULL, NULL, 1, 'Sleep', 0, 'adf262f6-4498-4409-9d05-f1a25d0b5e17 28 0karrct06c94lm', 'o-Sleep/uin4nlmf', false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (20, 'Approval', 'a-Try', 1, '{"way":"Try","team":"blue"}', 1799425904114, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'waiting', 1799425904738, 1800289904154, '{Ask}', '{"attempt":1,"begun":1,"parts":0,"over":{},"limits":{"-1":1801153904166},"tries":{"1":{"count":1,"since":1799425904166,"failed":0,"error":"string"}},"heard":{"since":1799425904154,"times":{"864000000":{"at":1800289904154,"calls":0}}},"durations":["864000000"],"timers":[{"id":"remind nudge","limit":"864000000","name":"864000000"}],"layers":{"retry":1}}', NULL, NULL, 1, 'Try', 0, '54b70470-c374-47d9-8073-1a3af1dbb5ce 45 1r8arp107ar4z8', 'a-Try/k4pnz3hw', false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (23, 'Approval', 'a-Queue', 1, '{"way":"Queue","team":"blue"}', 1799517501863, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', false, false, 3, NULL, 'queued', 1799517501900, NULL, '{}', NULL, NULL, NULL, 0, 'Plan', 0, 'adf262f6-4498-4409-9d05-f1a25d0b5e17 37', 'a-Queue/fgaafxyc', false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (23, 'Approval', 'a-Queue', 1, '{"way":"Queue","team":"blue"}', 1799425904157, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', false, false, 3, NULL, 'queued', 1799425904191, NULL, '{}', NULL, NULL, NULL, 0, 'Plan', 0, '54b70470-c374-47d9-8073-1a3af1dbb5ce 40', 'a-Queue/nswwd870', false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (19, 'Approval', 'a-Try', 1, '{"way":"Try","team":"blue"}', 1799517501778, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'waiting', 1799517502451, 1800381501879, '{Ask}', '{"attempt":1,"begun":1,"parts":0,"over":{},"limits":{"-1":1801245501919},"tries":{"1":{"count":1,"since":1799517501918,"failed":0,"error":"string"}},"heard":{"since":1799517501879,"times":{"864000000":{"at":1800381501879,"calls":0}}},"durations":["864000000"],"timers":[{"id":"remind nudge","limit":"864000000","name":"864000000"}],"layers":{"retry":1}}', NULL, NULL, 1, 'Try', 0, 'adf262f6-4498-4409-9d05-f1a25d0b5e17 44 1r8arp107ar4z8', 'a-Try/816el3pu', false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (21, 'Approval', 'a-Sign', 1, '{"way":"Sign","team":"blue"}', 1799425904123, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'waiting', 1799425904798, NULL, '{Signed,Ask}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{}}', NULL, NULL, 1, 'Sign', 0, '54b70470-c374-47d9-8073-1a3af1dbb5ce 47 1r8arp107ar4z8', 'a-Sign/am390ham', false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (24, 'Chat', 'c', 1, 'null', 1799517502457, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1799517502540, NULL, '{Close}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{}}', NULL, NULL, 6, 'Closing', 0, 'adf262f6-4498-4409-9d05-f1a25d0b5e17 53 1w2b0c71eq0c7l', 'c/0lt69m1i', false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (22, 'Approval', 'a-Late', 1, '{"way":"Late","team":"blue"}', 1799425904136, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'running', 1799425904172, NULL, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{},"tries":{},"heard":{"since":1799425904216,"times":{"1000":{"at":1801153905224,"calls":1}}},"durations":["1000"],"timers":[{"id":"remind nudge","name":"1000","limit":"1000"}]}', NULL, 1, 1, NULL, 0, '54b70470-c374-47d9-8073-1a3af1dbb5ce 57', 'a-Late/sbdtpa80', false, NULL)
+INSERT INTO sluice.sluice_step VALUES (1, 0, 'Choose', '{"how":"Charge","customer":"Charge"}', 1799517501112, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (1, 0, 'Choose', '{"how":"Charge","customer":"Charge"}', 1799425903158, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (2, 0, 'Choose', '{"how":"Approve","customer":"Approve"}', 1799517501165, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (2, 0, 'Choose', '{"how":"Approve","customer":"Approve"}', 1799425903177, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (3, 0, 'Choose', '{"how":"Call","customer":"Call"}', 1799517501175, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (3, 0, 'Choose', '{"how":"Call","customer":"Call"}', 1799425903184, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (4, 0, 'Choose', '{"how":"Book","customer":"Book"}', 1799517501181, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (4, 0, 'Choose', '{"how":"Book","customer":"Book"}', 1799425903189, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (5, 0, 'Choose', '{"how":"Sleep","customer":"Sleep"}', 1799517501191, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (5, 0, 'Choose', '{"how":"Sleep","customer":"Sleep"}', 1799425903195, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (6, 0, 'Choose', '{"how":"Put","customer":"Put"}', 1799517501196, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (6, 0, 'Choose', '{"how":"Put","customer":"Put"}', 1799425903205, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (7, 0, 'Choose', '{"how":"Charge","customer":"Charge"}', 1799517501203, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (7, 0, 'Choose', '{"how":"Charge","customer":"Charge"}', 1799425903213, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (8, 0, 'Plan', '"Pack"', 1799517501228, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (8, 0, 'Plan', '"Pack"', 1799425903236, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (9, 0, 'Plan', '"Retry"', 1799517501284, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (9, 0, 'Plan', '"Retry"', 1799425903260, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (10, 0, 'Plan', '"Later"', 1799517501307, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (10, 0, 'Plan', '"Later"', 1799425903293, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (11, 0, 'Plan', '"Poll"', 1799517501322, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (11, 0, 'Plan', '"Poll"', 1799425903298, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (12, 0, 'Plan', '"Ask"', 1799517501330, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (12, 0, 'Plan', '"Ask"', 1799425903302, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (13, 0, 'Plan', '"Visas"', 1799517501358, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (13, 0, 'Plan', '"Visas"', 1799425903308, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (14, 0, 'Plan', '"Pay"', 1799517501430, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (14, 0, 'Plan', '"Pay"', 1799425903319, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (15, 0, 'Plan', '"Arrive"', 1799517501515, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (15, 0, 'Plan', '"Arrive"', 1799425903330, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (13, 1, 'Visas', '"Visas"', 1799517501545, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (8, 1, 'Pack', '"Pack"', 1799425903694, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (8, 1, 'Pack', '"Pack"', 1799517501609, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (9, 1, 'Retry', '"Retry"', 1799425903699, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (9, 1, 'Retry', '"Retry"', 1799517501610, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (10, 1, 'Later', '"Later"', 1799425903699, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (10, 1, 'Later', '"Later"', 1799517501611, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (11, 1, 'Poll', '"Poll"', 1799425903700, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (11, 1, 'Poll', '"Poll"', 1799517501612, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (13, 1, 'Visas', '"Visas"', 1799425903701, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (12, 1, 'Ask', '"Ask"', 1799517501613, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (14, 1, 'Pay', '"Pay"', 1799425903701, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (14, 1, 'Pay', '"Pay"', 1799517501614, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (15, 1, 'Arrive', '"Arrive"', 1799425903704, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (15, 1, 'Arrive', '"Arrive"', 1799517501672, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (10, 2, 'Arrive', '"Later"', 1799425903808, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (10, 2, 'Arrive', '"Later"', 1799517501685, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (15, 2, 'Home', '{"with":"Arrive","steps":1}', 1799425903821, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (16, 0, 'Apply', '"Chad"', 1799517501699, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (16, 0, 'Apply', '"Chad"', 1799425903902, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (15, 2, 'Home', '{"with":"Arrive","steps":1}', 1799517501724, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (12, 1, 'Ask', '"Ask"', 1799425903700, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (17, 0, 'Plan', '{"way":"Work","team":"blue"}', 1799517501753, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (17, 0, 'Apply', '"Mali"', 1799425903983, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (2, 1, 'Approve', '"Approve"', 1799517501760, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (1, 1, 'Charge', '"Charge"', 1799425904015, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (3, 1, 'Call', '"Call"', 1799517501761, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (2, 1, 'Approve', '"Approve"', 1799425904016, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (4, 1, 'Book', '"Book"', 1799517501762, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (3, 1, 'Call', '"Call"', 1799425904016, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (5, 1, 'Sleep', '"Sleep"', 1799517501763, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (4, 1, 'Book', '"Book"', 1799425904017, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (1, 1, 'Charge', '"Charge"', 1799517501764, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (5, 1, 'Sleep', '"Sleep"', 1799425904018, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (6, 1, 'Put', '"Put"', 1799517501764, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (6, 1, 'Put', '"Put"', 1799425904019, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (18, 0, 'Apply', '"Mali"', 1799517501770, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (18, 0, 'Pick', '"Call"', 1799425904053, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (19, 0, 'Plan', '{"way":"Try","team":"blue"}', 1799517501778, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (19, 0, 'Plan', '{"way":"Work","team":"blue"}', 1799425904103, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (20, 0, 'Plan', '{"way":"Sign","team":"blue"}', 1799517501818, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (20, 0, 'Plan', '{"way":"Try","team":"blue"}', 1799425904114, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (21, 0, 'Pick', '"Call"', 1799517501844, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (21, 0, 'Plan', '{"way":"Sign","team":"blue"}', 1799425904123, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (22, 0, 'Plan', '{"way":"Late","team":"blue"}', 1799517501848, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (22, 0, 'Plan', '{"way":"Late","team":"blue"}', 1799425904136, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (23, 0, 'Plan', '{"way":"Queue","team":"blue"}', 1799517501863, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (19, 1, 'Work', 'null', 1799425904152, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (17, 1, 'Work', 'null', 1799517501877, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (20, 1, 'Try', 'null', 1799425904154, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (19, 1, 'Try', 'null', 1799517501879, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (23, 0, 'Plan', '{"way":"Queue","team":"blue"}', 1799425904157, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (20, 1, 'Sign', 'null', 1799517501926, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (21, 1, 'Sign', 'null', 1799425904173, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (22, 1, 'Late', 'null', 1799517501927, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (22, 1, 'Late', 'null', 1799425904216, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (24, 0, 'Listen', 'null', 1799517502457, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (24, 0, 'Listen', 'null', 1799425904752, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (24, 1, 'Answer', '"one"', 1799517502505, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (24, 1, 'Answer', '"one"', 1799425904812, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (24, 2, 'Listen', 'null', 1799517502516, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (24, 2, 'Listen', 'null', 1799425904885, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (24, 3, 'Answer', '"two"', 1799517502523, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (24, 3, 'Answer', '"two"', 1799425904892, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (24, 4, 'Listen', 'null', 1799517502527, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (24, 4, 'Listen', 'null', 1799425904901, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (24, 5, 'Answer', '"three."', 1799517502533, 1, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (24, 5, 'Answer', '"three."', 1799425904913, 1, NULL)
---
-INSERT INTO sluice.sluice_step VALUES (24, 6, 'Closing', 'null', 1799425904922, 1, NULL)
+INSERT INTO sluice.sluice_step VALUES (24, 6, 'Closing', 'null', 1799517502536, 1, NULL)
 --
 INSERT INTO sluice.sluice_tag VALUES ('customer', '"Charge"', 1)
 --
@@ -1656,23 +1654,23 @@ INSERT INTO sluice.sluice_tag VALUES ('customer', '"Put"', 6)
 --
 INSERT INTO sluice.sluice_tag VALUES ('customer', '"Charge"', 7)
 --
+INSERT INTO sluice.sluice_tag VALUES ('team', '"blue"', 17)
+--
 INSERT INTO sluice.sluice_tag VALUES ('team', '"blue"', 19)
 --
 INSERT INTO sluice.sluice_tag VALUES ('team', '"blue"', 20)
---
-INSERT INTO sluice.sluice_tag VALUES ('team', '"blue"', 21)
 --
 INSERT INTO sluice.sluice_tag VALUES ('team', '"blue"', 22)
 --
 INSERT INTO sluice.sluice_tag VALUES ('team', '"blue"', 23)
 --
-SELECT pg_catalog.setval('sluice.sluice_message_n_seq', 10, true)
+SELECT pg_catalog.setval('sluice.sluice_message_n_seq', 9, true)
 --
 SELECT pg_catalog.setval('sluice.sluice_process_n_seq', 1, true)
 --
 SELECT pg_catalog.setval('sluice.sluice_run_n_seq', 24, true)
 --
-SELECT pg_catalog.setval('sluice.sluice_server', -5597980234851565304, true)
+SELECT pg_catalog.setval('sluice.sluice_server', 4681918531065193973, true)
 --
 SELECT pg_catalog.setval('sluice.sluice_todo_n_seq', 1, false)
 --
