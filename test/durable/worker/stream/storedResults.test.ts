@@ -117,3 +117,31 @@ it.live("an event that an item emits after it has returned is not stored", () =>
     expect(textsOf(yield* entries)).toEqual(["Kept ada", "Kept bob"])
   })
 )
+
+type Hedge = <A, E, R>(first: Effect.Effect<A, E, R>, second: Effect.Effect<A, E, R>) => Effect.Effect<A, unknown, R>
+
+// The second attempt starts after 200 ms, and reuses Ada's stored result. One of the two attempts is then cut off.
+it.live.each<[string, Hedge]>([
+  ["loses the race", (first, second) => Effect.race(first, second)],
+  ["times out", (first, second) => Effect.race(first, Effect.timeout(second, 500))],
+  ["outlasts the first", (first, second) => Effect.race(Effect.timeout(first, 500), second)]
+])("a stored item's events are kept once if a hedge's second attempt %s", ([, hedge]) =>
+  playPayouts(function* ({ bank }) {
+    bank.slow.set("bob", 1000)
+    const Pay = payOf(bank).guard((work) => hedge(work, Effect.delay(work, 200)))
+    yield* Effect.andThen(boot(Durable.layer(Payouts.implement({ Pay }))), start)
+    expect(textsOf(yield* entries).toSorted()).toEqual(["Discarded bob", "Kept ada", "Kept bob"])
+    expect(bank.timesOf("ada")).toHaveLength(1)
+  })
+)
+
+it.live("a stored item's events are discarded if both attempts of a hedge are cut off", () =>
+  playPayouts(function* ({ bank }) {
+    bank.slow.set("bob", 1000)
+    const Pay = payOf(bank)
+      .guard((work) => Effect.timeout(Effect.race(work, Effect.delay(work, 200)), 500))
+      .catch(({ to }) => to.Paid())
+    yield* Effect.andThen(boot(Durable.layer(Payouts.implement({ Pay }))), start)
+    expect(textsOf(yield* entries).toSorted()).toEqual(["Discarded ada", "Discarded bob", "Discarded bob"])
+  })
+)
