@@ -16,6 +16,9 @@ import { Durable } from "./program/untyped.ts"
 import { byHand, type Payment } from "./world/Bank.ts"
 import { endedStatuses, type Network } from "./world/Network.ts"
 
+/** The reason of a run that the operator has resolved. */
+export const resolvedByHand = "Refunded by hand"
+
 interface Parts {
   readonly business: Business
   readonly network: Network
@@ -267,7 +270,7 @@ export class Operator {
       const call =
         act === "undoChild"
           ? Durable.undoAgain(definition, run.id)
-          : Durable.resolve(definition, run.id, "Refunded by hand")
+          : Durable.resolve(definition, run.id, resolvedByHand)
       // Another call of the same child has the same path, but undoes its own payments.
       const children = report.children.filter((other) => other === child || other.run.input?.path !== run.input?.path)
       const named = money.named(order, { ...report, children }).filter(({ id }) => id.startsWith(`${run.input?.path}/`))
@@ -300,7 +303,7 @@ export class Operator {
   private resolve(order: Order, report: Report): Effect.Effect<unknown> {
     const { cluster, money } = this.parts
     return Effect.map(
-      cluster.call(`resolve ${order.id}`, {}, (Order) => Durable.resolve(Order, order.runId, "Refunded by hand")),
+      cluster.call(`resolve ${order.id}`, {}, (Order) => Durable.resolve(Order, order.runId, resolvedByHand)),
       (answer) => {
         if (answer === "accepted" || answer === "unknown") this.refundByHand(order, money.named(order, report))
       }

@@ -4,7 +4,7 @@ import { Auditor, type Report } from "./Auditor.ts"
 import { Caller } from "./Caller.ts"
 import { Cluster } from "./Cluster.ts"
 import { type Act, allSteps, type Life, type Moment } from "./life/Life.ts"
-import { Operator } from "./Operator.ts"
+import { Operator, resolvedByHand } from "./Operator.ts"
 import { judgeCancelled, judgeFailedReminder, judgeFailure, judgeRetried } from "./oracle/blocks.ts"
 import { Customers } from "./oracle/Customers.ts"
 import { judgeCalls } from "./oracle/calls.ts"
@@ -230,10 +230,11 @@ export const simulate = async (life: Life, storages: Storages, { suffix }: PlayO
         judgeRetried(world, report)
     yield* repeatAction("cancel", ({ run }) => !endedStatuses.has(run.status))
     // A parent's cancellation waits for a child that is blocked in final work, or fails if its undos have a timeout.
+    // An operator may have resolved that failure since.
     const cancelled = yield* repeatAction(
       "cancelChild",
       ({ children, run }) =>
-        (run.status === "failed" || !endedStatuses.has(run.status)) &&
+        (run.status === "failed" || run.reason === resolvedByHand || !endedStatuses.has(run.status)) &&
         children.some((child) => isBlockedInFinalWork(life, child.run))
     )
     const wasEnded = new Set(cancelled.flatMap(({ run }) => (endedStatuses.has(run.status) ? run.id : [])))

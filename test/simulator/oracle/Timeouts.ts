@@ -42,6 +42,7 @@ export class Timeouts {
   /** Each attempt at a payment that was not the first. */
   readonly retries: Array<{ readonly id: string; readonly at: number }> = []
   private readonly world: World
+  private readonly network: Network
   private readonly runs: StoredRuns
   private readonly bank: Bank
   private readonly currentRelease: () => Release
@@ -49,6 +50,7 @@ export class Timeouts {
 
   constructor(world: World, network: Network, runs: StoredRuns, bank: Bank, currentRelease: () => Release) {
     this.world = world
+    this.network = network
     this.runs = runs
     this.bank = bank
     this.currentRelease = currentRelease
@@ -182,6 +184,9 @@ export class Timeouts {
     this.judge("deadlines", "a punctual answer does not count", execution, answeredAt + 100 >= deadline, [
       excuse,
       step.refused && "the result is invalid",
+      step.kind === "once" &&
+        answeredAt + 100 + this.network.delayWithin(answeredAt, deadline) >= deadline &&
+        "the journal kept `Durable.once` from committing",
       whyUnloaded(execution)
     ])
   }

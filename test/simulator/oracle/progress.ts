@@ -5,9 +5,11 @@
 import type { Report, Statement } from "../Auditor.ts"
 import { allSteps, hasBranches, type Step } from "../life/Life.ts"
 import { bulkheadPermits } from "../program/guards.ts"
+import type { Excuse } from "../world/Cases.ts"
 import { endedStatuses } from "../world/Network.ts"
 import type { World } from "../world/World.ts"
 import type { Order } from "./Order.ts"
+import { warnedLimit } from "./warnings.ts"
 
 /** Returns why the order's run or one of its children is blocked, or `undefined` if none is. */
 export const whyBlocked = (report: Report): string | undefined => {
@@ -24,6 +26,20 @@ export const timesTooSlow = ({ warnings }: World): number =>
 /** Each call of `Durable.work` repeats the branches that are not stored, so all of them must get a turn in one call. */
 const mayOutlastEveryCall = (step: Step): boolean =>
   hasBranches(step) && step.sharedRate === true && !step.journal && !step.undo
+
+/** A step that `Durable.work` cuts off keeps its tokens. See "Waits without a living process" in docs/reference/platforms.md. */
+const whyLimiterStarves = (world: World, report: Report, all: ReadonlyArray<Report>): Excuse => {
+  const limited = allSteps(world.life.steps).filter(({ guardedBy }) => guardedBy === "limiter")
+  return limited
+    .map(({ id }) => {
+      const waitingOf = (one: Report) =>
+        [one, ...one.children].filter(({ run }) => run.status === "running" && run.state?.replaceAll("_", "") === id)
+      const waiting = waitingOf(report).length > 0 ? all.flatMap(waitingOf) : []
+      const isCutOff = waiting.some(({ run }) => warnedLimit(world, run.id, "cutOffStep"))
+      return isCutOff && "steps that were cut off have used up a rate limiter's tokens, with a warning"
+    })
+    .find(Boolean)
+}
 
 const wantsApproval = ({ run: { status, waitsFor } }: Report): boolean =>
   (status === "waiting" || status === "running") && waitsFor.some((name) => name.startsWith("Ok"))
@@ -76,5 +92,5 @@ export const judgeProgress = (world: World, order: Order, report: Report, all: R
   if (order.attempt.cancelledAt === undefined && lacksPermit(world, report, all))
     world.cases.admit("Progress", "blocked children of other orders fill a bulkhead", order.id)
   else if (order.attempt.cancelledAt !== undefined || !(isInLine || wantsApproval(report)))
-    world.violate("never ends", `${order.id} in ${state}`)
+    world.violateUnlessLimit(whyLimiterStarves(world, report, all), "never ends", `${order.id} in ${state}`)
 }

@@ -2,6 +2,13 @@
 import { itHolds, itHoldsWithoutLimits, itHoldsWithPayments } from "./holds.ts"
 
 itHolds({
+  "a child that is blocked in final work can be cancelled after its parent was resolved": {
+    steps: [{ id: "S0", child: { steps: [{ id: "S0z", final: true }] } }],
+    undoTimeout: true,
+    faults: [{ step: "S0z" }],
+    events: [{ act: "cancel", step: "S0z" }],
+    acts: [{ act: "resolve" }]
+  },
   "a cancellation in a transaction stops final work that is blocked": {
     steps: [{ id: "S0", final: true }],
     database: "PostgreSQL",

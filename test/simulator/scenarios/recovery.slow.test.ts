@@ -8,6 +8,10 @@ import { withStorages } from "../world/storages.ts"
 import { itHolds, itHoldsWithoutLimits } from "./holds.ts"
 
 itHolds({
+  "a date ends a step of `Durable.once` that cannot commit during an outage": {
+    steps: [{ id: "S1" }, { id: "S2", kind: "once", timeout: "date" }],
+    events: [{ act: "outage", down: 100000, step: "S1", on: "answer", after: 50 }]
+  },
   "a join whose items have all been undone leaves no line": {
     steps: [{ id: "S1", kind: "forEach", undo: true, joinPays: true, fallback: true }],
     faults: [{ step: "S1", part: 2 }, { step: "S1", part: 1 }, { step: "S1" }],

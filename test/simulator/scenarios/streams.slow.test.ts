@@ -6,6 +6,10 @@ import { withStorages } from "../world/storages.ts"
 import { itHolds, itHoldsWithPayments } from "./holds.ts"
 
 itHolds({
+  "a hedge's losing attempt does not discard the events of the results that it has reused": {
+    steps: [{ id: "S0", kind: "forEach", guard: "hedge", guardedBy: "bulkhead", journal: true }],
+    stream: true
+  },
   "cancelling a run without compensation during a stream read does not reuse an interrupted request's idempotency key":
     {
       steps: [{ id: "S0", kind: "wait", async: "aborts", request: "keep" }],
