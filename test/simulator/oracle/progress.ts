@@ -29,16 +29,16 @@ const mayOutlastEveryCall = (step: Step): boolean =>
 
 /** A step that `Durable.work` cuts off keeps its tokens. See "Waits without a living process" in docs/reference/platforms.md. */
 const whyLimiterStarves = (world: World, report: Report, all: ReadonlyArray<Report>): Excuse => {
-  const limited = allSteps(world.life.steps).filter(({ guardedBy }) => guardedBy === "limiter")
-  return limited
-    .map(({ id }) => {
-      const waitingOf = (one: Report) =>
-        [one, ...one.children].filter(({ run }) => run.status === "running" && run.state?.replaceAll("_", "") === id)
-      const waiting = waitingOf(report).length > 0 ? all.flatMap(waitingOf) : []
-      const isCutOff = waiting.some(({ run }) => warnedLimit(world, run.id, "cutOffStep"))
-      return isCutOff && "steps that were cut off have used up a rate limiter's tokens, with a warning"
-    })
-    .find(Boolean)
+  const runsIn = ({ id }: Step, one: Report) =>
+    [one, ...one.children].filter(({ run }) => run.status === "running" && run.state?.replaceAll("_", "") === id)
+  const starves = (step: Step) =>
+    step.guardedBy === "limiter" &&
+    runsIn(step, report).length > 0 &&
+    all.flatMap((one) => runsIn(step, one)).some(({ run }) => warnedLimit(world, run.id, "cutOffStep"))
+  return (
+    allSteps(world.life.steps).some(starves) &&
+    "steps that were cut off have used up a rate limiter's tokens, with a warning"
+  )
 }
 
 const wantsApproval = ({ run: { status, waitsFor } }: Report): boolean =>
@@ -91,6 +91,7 @@ export const judgeProgress = (world: World, order: Order, report: Report, all: R
   if (lacksSlot(world, report, all)) return
   if (order.attempt.cancelledAt === undefined && lacksPermit(world, report, all))
     world.cases.admit("Progress", "blocked children of other orders fill a bulkhead", order.id)
-  else if (order.attempt.cancelledAt !== undefined || !(isInLine || wantsApproval(report)))
+  else if (order.attempt.cancelledAt !== undefined) world.violate("never ends", `${order.id} in ${state}`)
+  else if (!(isInLine || wantsApproval(report)))
     world.violateUnlessLimit(whyLimiterStarves(world, report, all), "never ends", `${order.id} in ${state}`)
 }
