@@ -5,11 +5,9 @@
 import type { Report, Statement } from "../Auditor.ts"
 import { allSteps, hasBranches, type Step } from "../life/Life.ts"
 import { bulkheadPermits } from "../program/guards.ts"
-import type { Excuse } from "../world/Cases.ts"
 import { endedStatuses } from "../world/Network.ts"
 import type { World } from "../world/World.ts"
 import type { Order } from "./Order.ts"
-import { warnedLimit } from "./warnings.ts"
 
 /** Returns why the order's run or one of its children is blocked, or `undefined` if none is. */
 export const whyBlocked = (report: Report): string | undefined => {
@@ -26,20 +24,6 @@ export const timesTooSlow = ({ warnings }: World): number =>
 /** Each call of `Durable.work` repeats the branches that are not stored, so all of them must get a turn in one call. */
 const mayOutlastEveryCall = (step: Step): boolean =>
   hasBranches(step) && step.sharedRate === true && !step.journal && !step.undo
-
-/** A step that `Durable.work` cuts off keeps its tokens. See "Waits without a living process" in docs/reference/platforms.md. */
-const whyLimiterStarves = (world: World, report: Report, all: ReadonlyArray<Report>): Excuse => {
-  const runsIn = ({ id }: Step, one: Report) =>
-    [one, ...one.children].filter(({ run }) => run.status === "running" && run.state?.replaceAll("_", "") === id)
-  const starves = (step: Step) =>
-    step.guardedBy === "limiter" &&
-    runsIn(step, report).length > 0 &&
-    all.flatMap((one) => runsIn(step, one)).some(({ run }) => warnedLimit(world, run.id, "cutOffStep"))
-  return (
-    allSteps(world.life.steps).some(starves) &&
-    "steps that were cut off have used up a rate limiter's tokens, with a warning"
-  )
-}
 
 const wantsApproval = ({ run: { status, waitsFor } }: Report): boolean =>
   (status === "waiting" || status === "running") && waitsFor.some((name) => name.startsWith("Ok"))
@@ -91,7 +75,6 @@ export const judgeProgress = (world: World, order: Order, report: Report, all: R
   if (lacksSlot(world, report, all)) return
   if (order.attempt.cancelledAt === undefined && lacksPermit(world, report, all))
     world.cases.admit("Progress", "blocked children of other orders fill a bulkhead", order.id)
-  else if (order.attempt.cancelledAt !== undefined) world.violate("never ends", `${order.id} in ${state}`)
-  else if (!(isInLine || wantsApproval(report)))
-    world.violateUnlessLimit(whyLimiterStarves(world, report, all), "never ends", `${order.id} in ${state}`)
+  else if (order.attempt.cancelledAt !== undefined || !(isInLine || wantsApproval(report)))
+    world.violate("never ends", `${order.id} in ${state}`)
 }

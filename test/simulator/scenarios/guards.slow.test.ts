@@ -1,4 +1,4 @@
-/** Scenarios about guards that run their work more than once. */
+/** Scenarios about guards that delay their work, or run it more than once. */
 import { expect, it } from "vitest"
 import type { Life, Step } from "../life/Life.ts"
 import { simulate } from "../play.ts"
@@ -35,6 +35,11 @@ it.each<[string, Life, number]>([
 })
 
 itHoldsWithoutLimits({
+  "steps that `work` cuts off while they wait for a rate limiter do not use up its tokens": {
+    orders: 3,
+    steps: [{ id: "S1", kind: "split", child: { steps: [{ id: "S1b", guardedBy: "limiter" }] } }],
+    work: 2000
+  },
   "a guard's second attempt keeps its number if a call to `work` cuts it off": {
     steps: [{ id: "S0", guard: "again" }],
     work: 2000,

@@ -5,14 +5,6 @@ import { itHoldsWithoutLimits, limitsOf } from "./holds.ts"
 
 it.each<[string, Life]>([
   [
-    "steps that were cut off have used up a rate limiter's tokens, with a warning",
-    {
-      orders: 3,
-      steps: [{ id: "S1", kind: "split", child: { steps: [{ id: "S1b", guardedBy: "limiter" }] } }],
-      work: 2000
-    }
-  ],
-  [
     "an undo by hand, for work that was not stored before a deploy",
     {
       steps: [{ id: "S0", kind: "forEach", name: true, sharedRate: true }, { id: "S1" }],

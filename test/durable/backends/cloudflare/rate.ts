@@ -25,10 +25,15 @@ const scanOf = (isDurable: boolean) => {
 
 const { Scan, scan } = scanOf(true)
 
+const guards = Guard.layer()
+const limited = Guard.rateLimiter({ key: "model", limit: 1, window: 300, onExceeded: "delay" })(Clock.currentTimeMillis)
+
 export class Scans extends ObjectJournal.make(() => Durable.layer(scan)) {}
 
 export default {
   fetch: async ({ url }: Request, { SCANS }: { SCANS: Parameters<typeof ObjectJournal.layer>[0] }) => {
+    if (url.endsWith("/limiter"))
+      return Response.json(await toPromise(Effect.replicateEffect(limited, 3), { provide: [guards] }))
     if (url.endsWith("/memory")) {
       const { Scan, scan } = scanOf(false)
       const running = Effect.provide(Scan.run(undefined), inMemoryLayer(scan))

@@ -11,11 +11,18 @@ it("`Guard.sharedRate` applies one rate limit to the calls of all runs in a Dura
 })
 
 // The Worker uses no journal.
-it("`Guard.sharedRate` applies one rate limit across concurrent requests to a Cloudflare Worker", async () => {
-  const workerd = await startWorkerd({ entry: join(import.meta.dirname, "rate.ts"), objects: { SCANS: "Scans" } })
-  onTestFinished(() => workerd.stop())
-  const request = async (): Promise<Array<number>> => JSON.parse(await (await workerd.fetch("/memory")).text())
-  const times = [...(await Promise.all([request(), request(), request()])).flat(), ...(await request())]
-  expect(times).toHaveLength(12)
-  expect(Math.max(...times) - Math.min(...times)).toBeGreaterThanOrEqual(11 * 300)
-})
+it.each([
+  // The time is read after the limiter has admitted the call, so the first reading can be late.
+  ["rateLimiter", "/limiter", 10 * 300],
+  ["sharedRate", "/memory", 11 * 300]
+])(
+  "`Guard.%s` applies one rate limit across concurrent requests to a Cloudflare Worker",
+  async (_, path, minMillis) => {
+    const workerd = await startWorkerd({ entry: join(import.meta.dirname, "rate.ts"), objects: { SCANS: "Scans" } })
+    onTestFinished(() => workerd.stop())
+    const request = async (): Promise<Array<number>> => JSON.parse(await (await workerd.fetch(path)).text())
+    const times = [...(await Promise.all([request(), request(), request()])).flat(), ...(await request())]
+    expect(times).toHaveLength(12)
+    expect(Math.max(...times) - Math.min(...times)).toBeGreaterThanOrEqual(minMillis)
+  }
+)
