@@ -5,7 +5,7 @@
  * out, or that `Durable.work` cuts off, would then delay all later ones, until no call starts in time. So calls wait
  * here without tokens, and one fiber takes the tokens when they are available.
  */
-import { Clock, Duration, Effect, type Fiber } from "effect"
+import { Clock, type Context, Duration, Effect, type Fiber } from "effect"
 import { RateLimiter } from "effect/persistence"
 import { isCloudflare } from "./isCloudflare.ts"
 
@@ -27,25 +27,28 @@ const maxReservedWindows = 2
 /** A queue exists only while calls wait in it, so each visitor can have a key. */
 const queuesByLimiter = new WeakMap<RateLimiter.RateLimiter, Map<string, TokenQueue>>()
 
-export const waitForTokens = (limiter: RateLimiter.RateLimiter, limit: Limit): Turn =>
-  Clock.clockWith((clock) => {
-    const { algorithm = "fixed-window", key, tokens = 1, window } = limit
-    // So many tokens are never available at once, so they can only be reserved.
-    if (tokens > limit.limit) return Effect.asVoid(RateLimiter.sleep(limiter, limit))
-    const queues = queuesByLimiter.get(limiter) ?? new Map<string, TokenQueue>()
-    queuesByLimiter.set(limiter, queues)
-    const id = `${algorithm} ${limit.limit} ${Duration.toMillis(window)} ${key}`
-    const findQueue = (): TokenQueue | undefined => (queues.get(id)?.clock === clock ? queues.get(id) : undefined)
-    const join: Turn = Effect.suspend(() => {
-      const queue: TokenQueue =
-        findQueue() ?? new TokenQueue(limiter, limit, clock, () => queues.get(id) === queue && queues.delete(id))
-      if (!isCloudflare()) queues.set(id, queue)
-      return queue.wait(tokens)
-    })
-    if (findQueue() !== undefined) return join
-    const taking = Effect.asVoid(limiter.consume({ ...limit, onExceeded: "fail" }))
-    return Effect.catchReason(taking, "RateLimiterError", "RateLimitExceeded", () => join)
-  })
+/** Even the first call queues. If each asked Redis by itself, a later one could take a token that has just come back. */
+export const waitForTokens = (limiter: RateLimiter.RateLimiter, limit: Limit): Turn => {
+  const { tokens = 1 } = limit
+  // So many tokens are never available at once, so they can only be reserved.
+  if (tokens > limit.limit) return Effect.asVoid(RateLimiter.sleep(limiter, limit))
+  return Effect.withFiber((fiber) =>
+    Effect.callback((resume) =>
+      getQueue(limiter, limit, fiber.getRef(Clock.Clock)).add({ tokens, resume }, fiber.context)
+    )
+  )
+}
+
+const getQueue = (limiter: RateLimiter.RateLimiter, limit: Limit, clock: Clock.Clock): TokenQueue => {
+  const queues = queuesByLimiter.get(limiter) ?? new Map<string, TokenQueue>()
+  queuesByLimiter.set(limiter, queues)
+  const id = `${limit.algorithm ?? "fixed-window"} ${limit.limit} ${Duration.toMillis(limit.window)} ${limit.key}`
+  const existing = queues.get(id)
+  if (existing?.clock === clock) return existing
+  const queue: TokenQueue = new TokenQueue(limiter, limit, clock, () => queues.get(id) === queue && queues.delete(id))
+  if (!isCloudflare()) queues.set(id, queue)
+  return queue
+}
 
 class TokenQueue {
   /** The clock that the queue sleeps on. A later test must not wait behind calls whose `TestClock` has stopped. */
@@ -69,15 +72,11 @@ class TokenQueue {
     this.onEmpty = onEmpty
   }
 
-  wait(tokens: number): Turn {
-    return Effect.withFiber(({ context }) =>
-      Effect.callback((resume) => {
-        const waiter = { tokens, resume }
-        this.waiters.add(waiter)
-        if (this.fiber === undefined) Effect.runForkWith(context)(this.serveAll)
-        return Effect.sync(() => this.remove(waiter))
-      })
-    )
+  /** Returns the Effect that removes the call if it gives up. */
+  add(waiter: Waiter, context: Context.Context<never>): Effect.Effect<void> {
+    this.waiters.add(waiter)
+    if (this.fiber === undefined) Effect.runForkWith(context)(this.serveAll)
+    return Effect.sync(() => this.remove(waiter))
   }
 
   private remove(waiter: Waiter): void {

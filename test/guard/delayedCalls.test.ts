@@ -82,6 +82,17 @@ describe.each(["fixed-window", "token-bucket"] as const)("a %s limiter", (algori
     })
   )
 
+  it.effect("keeps the order of calls that arrive while the store has not answered the earlier ones", () =>
+    withStore(
+      Effect.fnUntraced(function* (store) {
+        const provide = yield* atDistance(store, 20)
+        const calls = [0, 990, 1005].map((millis) => Effect.delay(call(1), millis))
+        const starts = yield* valueOf(provide(Effect.all(calls, together)))
+        expect(starts.map((at) => Math.floor(at / 1000))).toEqual([0, 1, 2])
+      })
+    )
+  )
+
   it.effect("starts a call that takes more tokens than a window has", () =>
     Effect.gen(function* () {
       expect(yield* valueOf(call(2, 4))).toBe(1000)
