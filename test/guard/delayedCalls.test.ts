@@ -93,10 +93,49 @@ describe.each(["fixed-window", "token-bucket"] as const)("a %s limiter", (algori
     )
   )
 
-  it.effect("starts a call that takes more tokens than a window has", () =>
+  it.effect("starts a call that takes more tokens than a window has, and makes the next one wait for the rest", () =>
     Effect.gen(function* () {
-      expect(yield* valueOf(call(2, 4))).toBe(1000)
+      const starts = yield* valueOf(Effect.all([call(2), call(2, 4), call(2, 2)], together))
+      expect(starts).toEqual(algorithm === "fixed-window" ? [0, 1000, 3000] : [0, 500, 2500])
     }).pipe(Effect.provide(Guard.layer()))
+  )
+
+  it.effect("does not delay a call for the oversize ones before it that have given up", () =>
+    Effect.gen(function* () {
+      const burst = Array.replicate(Effect.option(Effect.timeout(call(2, 4), 500)), 20)
+      const [, later] = yield* valueOf(
+        Effect.all([Effect.all(burst, together), Effect.delay(call(2, 2), 1000)], together)
+      )
+      expect(later).toBe(2000)
+    }).pipe(Effect.provide(Guard.layer()))
+  )
+
+  it.effect("keeps starting oversize calls although most of them give up", () =>
+    Effect.gen(function* () {
+      const calls = Array.makeBy(50, (index) => Effect.delay(Effect.timeoutOption(call(2, 4), 450), index * 200))
+      expect(Array.getSomes(yield* valueOf(Effect.all(calls, together)))).toEqual([0, 2000, 4000, 6000, 8000, 10_000])
+    }).pipe(Effect.provide(Guard.layer()))
+  )
+
+  it.effect("starts a small call as soon as the large one before it gives up", () =>
+    Effect.gen(function* () {
+      yield* call(10, 9)
+      const large = Effect.option(Effect.timeout(call(10, 10), 50))
+      const [, small] = yield* valueOf(Effect.all([large, Effect.delay(call(10), 1)], together))
+      expect(small).toBe(50)
+    }).pipe(Effect.provide(Guard.layer()))
+  )
+
+  it.effect("starts a small call at once if the large one gives up while the store is answering", () =>
+    withStore(
+      Effect.fnUntraced(function* (store) {
+        const provide = yield* atDistance(store, 20)
+        const large = Effect.option(Effect.timeout(call(10, 10), 10))
+        const calls = Effect.andThen(call(10, 9), Effect.all([large, Effect.delay(call(10), 1)], together))
+        const [, small] = yield* valueOf(provide(calls))
+        expect(small).toBe(120)
+      })
+    )
   )
 
   it.effect("reaches a limit that is higher than one call for each trip to the store", () =>
